@@ -24,6 +24,7 @@
     <module>client</module>
     <module>examples</module>
     <module>raft-admin</module>
+    <module>console</module>
     <module>bench</module>
     <module>bench/jmh</module>
     <module>bench/client-ringmq</module>
@@ -115,6 +116,7 @@
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-testing</artifactId><version>${project.version}</version></dependency>
@@ -137,6 +139,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <!-- The maintained successor of org.lz4:lz4-java, under its package names. -->
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
