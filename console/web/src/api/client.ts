@@ -1,0 +1,81 @@
+import { say, t } from "../i18n/text";
+import { address, type Query } from "../route";
+import type { Answer, Failure, Text } from "./types";
+
+/** Longer than a node waits for the others, so that it can tell which of them is missing. */
+const READ_TIMEOUT_MS = 8_000;
+const ACTION_TIMEOUT_MS = 60_000;
+
+/** Sent to the window when the node no longer knows the session. */
+export const SESSION_ENDED = "ringmq-session-ended";
+
+/** A failed request. It has no reason if the node did not answer. */
+export class ApiError extends Error {
+  constructor(
+    readonly method: string,
+    readonly status: number | null,
+    readonly reason: Text | null,
+  ) {
+    super(reason?.text ?? "no answer");
+  }
+}
+
+export function explain(error: unknown): string {
+  if (!(error instanceof ApiError)) return String(error);
+  if (error.reason) return say(error.reason);
+  return error.method === "GET"
+    ? t("The node that serves this console does not answer. Every other node serves it too.")
+    : t("There was no answer, so the outcome is unknown. Look before you try again.");
+}
+
+/** Relative, so that the console also works below a path of a reverse proxy. */
+export const url = (path: string, query?: Query) => `api/v1/${address(path.split("/"), query)}`;
+
+async function exchange<T>(
+  target: string,
+  init: RequestInit,
+  timeoutMs: number,
+  read: (response: Response) => Promise<T>,
+): Promise<T> {
+  const method = init.method ?? "GET";
+  const end = new AbortController();
+  const abort = () => end.abort();
+  const deadline = setTimeout(abort, timeoutMs);
+  init.signal?.addEventListener("abort", abort);
+  try {
+    const response = await fetch(target, { ...init, cache: "no-store", signal: end.signal });
+    if (response.ok) return await read(response);
+    const { error }: Failure = await response.json();
+    if (error.code === "login-required") dispatchEvent(new Event(SESSION_ENDED));
+    throw new ApiError(method, response.status, error);
+  } catch (error) {
+    throw error instanceof ApiError ? error : new ApiError(method, null, null);
+  } finally {
+    clearTimeout(deadline);
+    init.signal?.removeEventListener("abort", abort);
+  }
+}
+
+export const get = <T>(target: string, signal: AbortSignal) =>
+  exchange<Answer<T>>(target, { signal }, READ_TIMEOUT_MS, (response) => response.json());
+
+export function send<T>(method: "POST" | "DELETE", path: string, body?: object, signal?: AbortSignal) {
+  const init = { method, signal, headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  return exchange<Answer<T>>(url(path), init, ACTION_TIMEOUT_MS, (response) => response.json());
+}
+
+/** Saves a file of the API, and tells where to go on if it holds only a part. */
+export const download = (target: string) =>
+  exchange(target, {}, ACTION_TIMEOUT_MS, async (response) => {
+    const name = response.headers.get("Content-Disposition")?.match(/filename="?([^";]+)/)?.[1] ?? "export";
+    save(name, await response.blob());
+    return { name, cursor: response.headers.get("RingMQ-Cursor") };
+  });
+
+export function save(name: string, content: BlobPart) {
+  const link = document.createElement("a");
+  link.download = name;
+  link.href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), ACTION_TIMEOUT_MS);
+}

@@ -1,0 +1,83 @@
+import { createContext } from "preact";
+import { useCallback, useContext, useLayoutEffect, useState } from "preact/hooks";
+import type { Query } from "../route";
+import { ApiError, get, url } from "./client";
+import type { Answer, Session } from "./types";
+
+export const EVERY_MS = { rings: 500, figures: 1_000, lists: 3_000 } as const;
+
+export const SessionContext = createContext<Session | null>(null);
+
+export const useSession = () => useContext(SessionContext) as Session;
+
+/** Whether the person has stopped the pages from updating. */
+export const PausedContext = createContext(false);
+
+/** With both an answer and an error, the answer is the last that came, and is out of date. */
+export interface Resource<T> {
+  answer?: Answer<T>;
+  error?: unknown;
+  /** The question has changed, and what is here belongs to the one before. */
+  loading: boolean;
+}
+
+type Load<T> = (signal: AbortSignal) => Promise<Answer<T>>;
+
+/** The last answer outlasts an outage, but not the news that the thing is gone or forbidden. */
+const isOutage = (error: unknown) => error instanceof ApiError && (error.status === null || error.status >= 500);
+
+/** Loads now, and again `everyMs` after each answer: a slow node never has two requests of one view. A hidden tab asks nothing. */
+export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
+  const [state, setState] = useState<{ of?: Load<T>; answer?: Answer<T>; error?: unknown }>({});
+  const pauseMs = useContext(PausedContext) ? undefined : everyMs;
+  useLayoutEffect(() => {
+    const ended = new AbortController();
+    let timer: number | undefined;
+    function schedule() {
+      if (pauseMs) timer = window.setTimeout(() => (document.hidden ? schedule() : ask()), pauseMs);
+    }
+    async function ask() {
+      const result = await load(ended.signal).then(
+        (answer) => ({ answer, error: undefined }),
+        (error: unknown) => ({ error }),
+      );
+      if (ended.signal.aborted) return;
+      setState((last) => ({
+        of: load,
+        answer: last.of === load && isOutage(result.error) ? last.answer : undefined,
+        ...result,
+      }));
+      schedule();
+    }
+    ask();
+    return () => {
+      ended.abort();
+      clearTimeout(timer);
+    };
+  }, [load, pauseMs]);
+  return { answer: state.answer, error: state.error, loading: state.of !== load };
+}
+
+export function useApi<T>(path: string, query: Query = {}, everyMs?: number): Resource<T> {
+  const target = url(path, query);
+  return useResource(
+    useCallback((signal) => get<T>(target, signal), [target]),
+    everyMs,
+  );
+}
+
+/** The state of something that a button starts. A failure keeps the result of the run before. */
+export function useAction<T>() {
+  const [state, setState] = useState<{ running?: boolean; result?: T; error?: unknown }>({});
+  async function run(action: () => Promise<T>) {
+    if (state.running) return;
+    setState({ running: true, result: state.result });
+    setState(
+      await action().then(
+        (result) => ({ result }),
+        (error: unknown) => ({ error, result: state.result }),
+      ),
+    );
+  }
+  return { ...state, run };
+}

@@ -1,0 +1,122 @@
+import type { ComponentChildren as Children } from "preact";
+import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { send } from "../api/client";
+import { useAction, useResource } from "../api/hooks";
+import type { Answer } from "../api/types";
+import { type Phrase, t } from "../i18n/text";
+import { Loaded, Notice, Problem } from "./layout";
+
+/** Modal: the browser keeps the focus inside, closes it on Escape, and gives the focus back. */
+export function Dialog({ title, onClose, children }: { title: string; onClose: () => void; children: Children }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} aria-label={title} onClose={onClose}>
+      <div class="stack">
+        <h2>{title}</h2>
+        {children}
+      </div>
+    </dialog>
+  );
+}
+
+export type OpenDialog = (title: string, content: Children) => void;
+
+/** A dialog that keeps the content it was opened with, while the page behind it changes. */
+export function useDialog(): [Children, OpenDialog] {
+  const [dialog, setDialog] = useState<Children>(null);
+  return [
+    dialog,
+    (title, content) =>
+      setDialog(
+        <Dialog title={title} onClose={() => setDialog(null)}>
+          {content}
+        </Dialog>,
+      ),
+  ];
+}
+
+export function Buttons({ close = "Close", children }: { close?: Phrase; children?: Children }) {
+  return (
+    <div class="row end">
+      <button type="button" onClick={(event) => event.currentTarget.closest("dialog")?.close()}>
+        {t(close)}
+      </button>
+      {children}
+    </div>
+  );
+}
+
+/** The end of a dialog that changes something: its button, its progress, its failure. */
+export function Commit({
+  label,
+  state,
+  disabled,
+  onClick,
+}: {
+  label: Phrase;
+  state: { running?: boolean; result?: unknown; error?: unknown };
+  disabled?: boolean;
+  onClick: () => void;
+}) {
+  return (
+    <>
+      {state.running && <progress aria-label={t("Under way")} />}
+      <Problem error={state.error} />
+      <Buttons close={state.running || state.result ? "Close" : "Cancel"}>
+        {!state.result && (
+          <button type="button" class="primary" disabled={disabled || state.running} onClick={onClick}>
+            {t(label)}
+          </button>
+        )}
+      </Buttons>
+    </>
+  );
+}
+
+interface ConfirmProps<T> {
+  action: string;
+  request: object;
+  label: Phrase;
+  done: string;
+  possible: (preview: T) => boolean;
+  children: (effect: T) => Children;
+}
+
+/** Shows the effect of an action by a dry run. The button works only when the effect of exactly this request is on the screen. */
+export const Confirm = <T extends { done: boolean }>(props: ConfirmProps<T>) => (
+  <Confirmation key={JSON.stringify(props.request)} {...props} />
+);
+
+function Confirmation<T extends { done: boolean }>({
+  action,
+  label,
+  done,
+  possible,
+  children,
+  ...props
+}: ConfirmProps<T>) {
+  const [request] = useState(props.request);
+  const path = `actions/${action}`;
+  const preview = useResource(
+    useCallback((signal) => send<T>("POST", path, { ...request, dryRun: true }, signal), [path, request]),
+  );
+  const change = useAction<Answer<T>>();
+  const { result } = change;
+  return (
+    <>
+      <Loaded from={result ? { answer: result, loading: false } : preview}>{children}</Loaded>
+      {result && (
+        <Notice tone={result.data.done ? "good" : "warn"} role="alert">
+          {result.data.done ? done : t("Not all of it was done.")}
+        </Notice>
+      )}
+      <Commit
+        label={label}
+        state={change}
+        disabled={!preview.answer || !possible(preview.answer.data)}
+        onClick={() => change.run(() => send<T>("POST", path, request))}
+      />
+    </>
+  );
+}

@@ -1,0 +1,128 @@
+import { CircleAlert, CircleCheck, CircleHelp, Info, TriangleAlert } from "lucide-preact";
+import type { ComponentChildren as Children } from "preact";
+import { useEffect } from "preact/hooks";
+import { explain } from "../api/client";
+import type { Resource } from "../api/hooks";
+import { dateTime } from "../format";
+import { type Phrase, say, t } from "../i18n/text";
+import { href } from "../route";
+
+const ICONS = { good: CircleCheck, warn: TriangleAlert, bad: CircleAlert, info: Info, neutral: CircleHelp };
+
+export type Tone = keyof typeof ICONS;
+
+export function Heading({
+  title,
+  parent,
+  children,
+}: {
+  title: string;
+  parent?: [Phrase, string];
+  children?: Children;
+}) {
+  useEffect(() => {
+    document.title = `${title} · RingMQ`;
+  }, [title]);
+  return (
+    <div class="row spread">
+      <div>
+        {parent && <a href={href([parent[1]])}>{t(parent[0])}</a>}
+        <h1>{title}</h1>
+      </div>
+      <div class="row">{children}</div>
+    </div>
+  );
+}
+
+export function Card({ title, aside, children }: { title?: string; aside?: Children; children: Children }) {
+  return (
+    <section class="card stack" aria-label={title}>
+      {title && (
+        <div class="row spread">
+          <h2>{title}</h2>
+          <div class="row">{aside}</div>
+        </div>
+      )}
+      {children}
+    </section>
+  );
+}
+
+export const Badge = ({ tone, children }: { tone: Tone; children: Children }) => (
+  <span class={`badge ${tone}`}>{children}</span>
+);
+
+export const Empty = ({ children }: { children: Children }) => <p class="empty">{children}</p>;
+
+/** Screen readers announce one with a role, and each change of it. */
+export function Notice({ tone, role, children }: { tone: Tone; role?: "alert" | "status"; children: Children }) {
+  const Icon = ICONS[tone];
+  return (
+    <div class={`notice ${tone}`} role={role}>
+      <Icon />
+      <div>{children}</div>
+    </div>
+  );
+}
+
+export const Problem = ({ error }: { error: unknown }) =>
+  error ? (
+    <Notice tone="bad" role="alert">
+      {explain(error)}
+    </Notice>
+  ) : null;
+
+/** Illustrates a figure that stands beside it. */
+export const Bar = ({ share, tone }: { share: number; tone: Tone }) => (
+  <span class={`bar ${tone}`} aria-hidden="true">
+    <span style={{ width: `${Math.min(1, share) * 100}%` }} />
+  </span>
+);
+
+type Fact = [name: string, value: Children];
+
+export function Facts({ items, large }: { items: Fact[]; large?: boolean }) {
+  return (
+    <dl class={large ? "stats" : "facts"}>
+      {items.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** Shows an answer with what it lacks, or why there is none. */
+export function Loaded<T>({ from, children }: { from: Resource<T>; children: (data: T, at: number) => Children }) {
+  const { answer, error, loading } = from;
+  if (!answer)
+    return error ? (
+      <Problem error={error} />
+    ) : (
+      <p class="empty" aria-busy="true">
+        {t("Loading…")}
+      </p>
+    );
+  return (
+    <>
+      {error ? (
+        <Notice tone="bad" role="alert">
+          {explain(error)} {t("What you see is from {time}.", { time: dateTime(answer.at) })}
+        </Notice>
+      ) : null}
+      {answer.missing.length > 0 && (
+        <Notice tone="warn" role="status">
+          <strong>{t("Something is missing here.")}</strong>
+          {answer.missing.map((text) => (
+            <p key={text.text}>{say(text)}</p>
+          ))}
+        </Notice>
+      )}
+      <div class={error ? "stack stale" : "stack"} aria-busy={loading}>
+        {children(answer.data, answer.at)}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,37 @@
+import type { ComponentChildren } from "preact";
+import { EVERY_MS, useApi } from "../api/hooks";
+import type { Page } from "../api/types";
+import { type Phrase, t } from "../i18n/text";
+import { currentRoute, type Query } from "../route";
+import { Export, Search, useSettled } from "./controls";
+import { Loaded } from "./layout";
+import { type Column, PagedTable, paging } from "./table";
+
+interface Props<Row> {
+  path: "topics" | "groups";
+  label: Phrase;
+  filter?: Query;
+  columns: Column<Row>[];
+  children?: ComponentChildren;
+}
+
+/** Topics or groups. The server searches, sorts and pages; one request brings all that is shown, and no more. */
+export function Listing<Row extends { name: string }>({ path, label, filter, columns, children }: Props<Row>) {
+  const { search = "", sort, order } = currentRoute().query;
+  const query = { ...filter, search: useSettled(search.trim()), sort, order };
+  const list = useApi<Page<Row>>(path, { ...query, ...paging() }, EVERY_MS.lists);
+  return (
+    <>
+      <div class="row spread">
+        <div class="row">
+          <Search />
+          {children}
+        </div>
+        <Export path={path} query={query} format="csv" />
+      </div>
+      <Loaded from={list}>
+        {(page) => <PagedTable label={t(label)} page={page} id={(row) => row.name} columns={columns} />}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,98 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { useApi } from "../api/hooks";
+import type { Message, Messages } from "../api/types";
+import { bytes, dateTime, instant } from "../format";
+import { type Phrase, t } from "../i18n/text";
+import { currentRoute, href, type Query } from "../route";
+import { Input } from "./controls";
+import { Badge, Loaded, Notice } from "./layout";
+import { type Column, column, figure, PAGE_SIZE, Pager, Table } from "./table";
+
+export const messageKey = ({ ring, position }: Pick<Message, "ring" | "position">) => `${ring} / ${position}`;
+
+export function MessageTable({
+  messages,
+  empty,
+  extra = [],
+}: {
+  messages: Message[];
+  empty?: Phrase;
+  extra?: Column<Message>[];
+}) {
+  return (
+    <Table<Message>
+      label={t("Messages")}
+      rows={messages}
+      id={messageKey}
+      empty={empty}
+      columns={[
+        column("Stored", ({ topic, ring, position, storedAt }) => (
+          <a class="clipped" href={href(["messages", topic], { ring, position })}>
+            {instant(storedAt)}
+          </a>
+        )),
+        column("Queue", ({ ring, queue }) => (
+          <span class="clipped">
+            {ring} / {queue}
+          </span>
+        )),
+        figure("Offset", (message) => message.offset),
+        column("Tag", ({ tag }) => <span class="clipped">{tag}</span>),
+        column("Keys", ({ keys }) => <span class="clipped">{keys.join(" ")}</span>),
+        column("Body", ({ body }) =>
+          body.text === null ? (
+            <Badge tone="neutral">{t(body.compressed ? "Compressed" : "Binary")}</Badge>
+          ) : (
+            <code class="clipped">{body.text}</code>
+          ),
+        ),
+        figure("Size", ({ body }) => bytes(body.bytes)),
+        ...extra,
+      ]}
+    />
+  );
+}
+
+interface Props {
+  path: string;
+  query: Query;
+  /** The parameter that takes the cursor of an answer. */
+  cursorAs?: string;
+  children: (messages: Message[]) => ComponentChildren;
+}
+
+/** Turns the pages of a search. Give it a key that changes with the search. */
+export function MessagePages({ path, query, cursorAs = "cursor", children }: Props) {
+  const [cursors, setCursors] = useState<string[]>([]);
+  const found = useApi<Messages>(path, { ...query, limit: PAGE_SIZE, [cursorAs]: cursors.at(-1) ?? query[cursorAs] });
+  const { more = false, cursor = null } = found.answer?.data ?? {};
+  return (
+    <>
+      <Loaded from={found}>{({ items }) => children(items)}</Loaded>
+      {more && cursor === null && <Notice tone="info">{t("There are more. Choose a shorter span of time.")}</Notice>}
+      <Pager
+        back={cursors.length > 0 && (() => setCursors(cursors.slice(0, -1)))}
+        on={more && cursor !== null && (() => found.loading || setCursors([...cursors, cursor]))}
+      />
+    </>
+  );
+}
+
+/** Fields for the parameters `from` and `to`. The address has them in milliseconds, so a link means the same in every time zone. */
+export function TimeSpan() {
+  const { from, to } = currentRoute().query;
+  const local = (ms?: string) => ms && dateTime(ms).replace(" ", "T");
+  return (
+    <>
+      <Input label="From" name="from" type="datetime-local" step={1} defaultValue={local(from)} />
+      <Input label="Until" name="to" type="datetime-local" step={1} defaultValue={local(to)} />
+    </>
+  );
+}
+
+/** What was typed into a {@link TimeSpan}; its last second counts whole. */
+export const typedSpan = ({ from, to }: Record<string, string>) => ({
+  from: from && Date.parse(from),
+  to: to && Date.parse(to) + 999,
+});

@@ -1,0 +1,38 @@
+import type { Text } from "../api/types";
+import { zh } from "./zh";
+import { zhByCode, zhKinds } from "./zh-api";
+
+export type Language = "en" | "zh-CN";
+
+/** An English text. It is its own key, so a text without a translation does not compile. */
+export type Phrase = keyof typeof zh;
+
+let current: Language = "en";
+
+export const language = () => current;
+
+export function setLanguage(chosen: Language) {
+  current = chosen;
+}
+
+type Values = Record<string, string | number | null>;
+
+const fill = (pattern: string, values: Values) =>
+  pattern.replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? t("unknown")));
+
+/** A phrase in the person's language, with `{name}` replaced by the value of that name. */
+export function t(phrase: Phrase, values: Values = {}): string {
+  return fill(current === "en" ? phrase : zh[phrase], values);
+}
+
+/** A text of the API in the person's language. That of a code which came with a later release stays English. */
+export function say({ code, args, text }: Text): string {
+  const pattern = current === "en" ? undefined : zhByCode[code];
+  return pattern ? fill(pattern, { ...args, kind: zhKinds[args.kind ?? ""] ?? args.kind ?? null }) : text;
+}
+
+/** The phrase for a value of the API, such as a role; the value itself if there is none. */
+export function named(phrases: Record<string, Phrase>, value: string | null): string {
+  const phrase = value === null ? "unknown" : phrases[value];
+  return phrase ? t(phrase) : String(value);
+}

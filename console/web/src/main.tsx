@@ -1,0 +1,7 @@
+import "uplot/dist/uPlot.min.css";
+import "./styles/base.css";
+import "./styles/components.css";
+import { render } from "preact";
+import { App } from "./app";
+
+render(<App />, document.getElementById("console") as HTMLElement);

@@ -1,0 +1,267 @@
+import { useState } from "preact/hooks";
+import { EVERY_MS, useApi, useSession } from "../api/hooks";
+import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Reset, Subscription, Threads } from "../api/types";
+import { Input, Select } from "../components/controls";
+import { Buttons, Confirm, type OpenDialog, useDialog } from "../components/dialog";
+import { Badge, Card, Empty, Facts, Heading, Loaded } from "../components/layout";
+import { Listing } from "../components/listing";
+import { column, figure, PagedTable, paging, Table } from "../components/table";
+import { count, duration, rate } from "../format";
+import { t } from "../i18n/text";
+import { href } from "../route";
+
+const deadLetterLink = ({ name, deadLetters }: GroupRow) =>
+  deadLetters ? <a href={href(["dead-letters", name])}>{count(deadLetters)}</a> : count(deadLetters);
+
+export function GroupList({ topic }: { topic?: string }) {
+  return (
+    <Listing<GroupRow>
+      path="groups"
+      label="Groups"
+      filter={{ topic }}
+      columns={[
+        column("Group", ({ name }) => <a href={href(["groups", name])}>{name}</a>, "name"),
+        figure("Topics", (group) => count(group.topics)),
+        figure("Clients", (group) => count(group.clients)),
+        figure("Messages out", (group) => rate(group.outPerSecond), "rate"),
+        figure("Lag", (group) => count(group.lag), "lag"),
+        figure("Time behind", (group) => duration(group.lagMs)),
+        figure("Dead letters", deadLetterLink, "deadLetters"),
+      ]}
+    />
+  );
+}
+
+export function GroupsPage() {
+  return (
+    <>
+      <Heading title={t("Groups")} />
+      <Card>
+        <GroupList />
+      </Card>
+    </>
+  );
+}
+
+export function GroupPage({ name }: { name: string }) {
+  const details = useApi<GroupDetails>("group", { name, ...paging("queues") }, EVERY_MS.figures);
+  const { mayChange } = useSession();
+  const [dialog, open] = useDialog();
+  const topics = [...new Set(details.answer?.data.queues.items.map((queue) => queue.topic))];
+  return (
+    <>
+      <Heading title={name} parent={["Groups", "groups"]}>
+        {mayChange && topics.length > 0 && (
+          <button
+            type="button"
+            onClick={() =>
+              open(t("Reset the offsets of {name}", { name }), <ResetOffsets group={name} topics={topics} />)
+            }
+          >
+            {t("Reset offsets")}
+          </button>
+        )}
+      </Heading>
+      <Loaded from={details}>
+        {({ group, queues }) => (
+          <>
+            <Facts
+              large
+              items={[
+                [t("Lag"), count(group.lag)],
+                [t("Time behind"), duration(group.lagMs)],
+                [t("Messages out"), rate(group.outPerSecond)],
+                [t("Clients"), count(group.clients)],
+                [t("Dead letters"), deadLetterLink(group)],
+              ]}
+            />
+            <Queues queues={queues} />
+            <ClientsCard group={name} open={open} />
+          </>
+        )}
+      </Loaded>
+      {dialog}
+    </>
+  );
+}
+
+function Queues({ queues }: Pick<GroupDetails, "queues">) {
+  return (
+    <Card title={t("Queues")}>
+      <PagedTable<GroupQueue>
+        label={t("Queues")}
+        page={queues}
+        parameter="queues"
+        id={({ ring, topic, queue }) => `${ring} ${topic} ${queue}`}
+        columns={[
+          column("Topic", ({ topic }) => <a href={href(["topics", topic])}>{topic}</a>),
+          column("Queue", ({ ring, queue, expired }) => (
+            <>
+              {ring} / {queue} {expired && <Badge tone="bad">{t("Unconsumed messages have expired")}</Badge>}
+            </>
+          )),
+          figure("Group's offset", ({ topic, ring, queue, offset }) =>
+            offset === null ? (
+              t("none")
+            ) : (
+              <a href={href(["messages"], { by: "position", topic, ring, queue, offset })}>{offset}</a>
+            ),
+          ),
+          figure("End offset", (queue) => queue.maxOffset),
+          figure("Lag", (queue) => count(queue.lag)),
+          figure("Time behind", (queue) => duration(queue.lagMs)),
+        ]}
+      />
+    </Card>
+  );
+}
+
+function ClientsCard({ group, open }: { group: string; open: OpenDialog }) {
+  const connected = useApi<Clients>("group/clients", { name: group, ...paging("clients") }, EVERY_MS.lists);
+  const model = connected.answer?.data.model;
+  return (
+    <Card title={t("Clients")} aside={model && <Badge tone="neutral">{model}</Badge>}>
+      <Loaded from={connected}>
+        {({ clients, subscriptions }) => (
+          <>
+            <PagedTable<Client>
+              label={t("Clients")}
+              page={clients}
+              parameter="clients"
+              id={(client) => client.id}
+              empty="No client is connected."
+              columns={[
+                column("Client", (client) => client.id),
+                column("Address", (client) => client.address),
+                column("Language", (client) => client.language),
+                figure("Protocol version", (client) => client.version),
+                figure("Threads", ({ id }) => (
+                  <button type="button" onClick={() => open(id, <ClientThreads group={group} client={id} />)}>
+                    {t("Show threads")}
+                  </button>
+                )),
+              ]}
+            />
+            {subscriptions.length > 0 && (
+              <Table<Subscription>
+                label={t("Subscription")}
+                rows={subscriptions}
+                id={({ topic }) => topic}
+                columns={[
+                  column("Subscription", ({ topic }) => topic),
+                  column("Filter", ({ type, expression }) => (
+                    <>
+                      <Badge tone="neutral">{type}</Badge> <code>{expression}</code>
+                    </>
+                  )),
+                ]}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function ClientThreads({ group, client }: { group: string; client: string }) {
+  const told = useApi<Threads>("group/threads", { name: group, client });
+  return (
+    <>
+      <Loaded from={told}>
+        {({ properties, threads }) => (
+          <>
+            <details>
+              <summary>{t("Properties")}</summary>
+              <Facts items={Object.entries(properties)} />
+            </details>
+            {threads ? <pre>{threads}</pre> : <Empty>{t("This client does not tell its threads.")}</Empty>}
+          </>
+        )}
+      </Loaded>
+      <Buttons />
+    </>
+  );
+}
+
+function ResetOffsets({ group, topics }: { group: string; topics: string[] }) {
+  const [topic, setTopic] = useState(topics.find((name) => !name.startsWith("%RETRY%")) ?? topics[0] ?? "");
+  const [to, setTo] = useState("earliest");
+  const [typed, setTyped] = useState("");
+  const time = to === "time" ? Date.parse(typed) : undefined;
+  return (
+    <>
+      <div class="fields">
+        <Select label="Topic" value={topic} options={topics.map((name) => [name, name])} onChange={setTopic} />
+        <Select
+          label="Go on from"
+          value={to}
+          options={[
+            ["earliest", t("Oldest message")],
+            ["time", t("A point in time")],
+            ["latest", t("The end")],
+          ]}
+          onChange={setTo}
+        />
+        {to === "time" && (
+          <Input
+            label="Time"
+            type="datetime-local"
+            step={1}
+            defaultValue={typed}
+            onInput={(event) => setTyped(event.currentTarget.value)}
+          />
+        )}
+      </div>
+      {Number.isNaN(time) ? (
+        <Buttons close="Cancel" />
+      ) : (
+        <Confirm<Reset>
+          action="reset-offsets"
+          request={{ group, topic, to, time }}
+          label="Reset offsets"
+          done={t("The offsets are reset.")}
+          possible={({ again }) => again !== null}
+        >
+          {(reset) => <ResetEffect {...reset} topic={topic} />}
+        </Confirm>
+      )}
+    </>
+  );
+}
+
+function ResetEffect({ again, skipped, queues, topic }: Reset & { topic: string }) {
+  return (
+    <>
+      <div role="status">
+        <Facts
+          large
+          items={[
+            [t("Will come again"), count(again)],
+            [t("Will be skipped"), count(skipped)],
+          ]}
+        />
+      </div>
+      <Table<Reset["queues"][number]>
+        label={t("Queues")}
+        rows={queues}
+        id={({ ring, queue }) => `${ring} ${queue}`}
+        columns={[
+          column("Queue", ({ ring, queue }) => `${ring} / ${queue}`),
+          figure("Group's offset", (queue) => queue.from ?? t("none")),
+          figure("New offset", ({ ring, queue, to }) => (
+            <a
+              href={href(["messages"], { by: "position", topic, ring, queue, offset: to })}
+              target="_blank"
+              rel="noopener"
+            >
+              {to}
+            </a>
+          )),
+          figure("Will come again", (queue) => count(queue.again)),
+          figure("Will be skipped", (queue) => count(queue.skipped)),
+        ]}
+      />
+    </>
+  );
+}

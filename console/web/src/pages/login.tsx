@@ -1,0 +1,63 @@
+import type { ComponentChildren } from "preact";
+import { send } from "../api/client";
+import { useAction } from "../api/hooks";
+import type { Session } from "../api/types";
+import { Form, Input } from "../components/controls";
+import { Heading, Problem } from "../components/layout";
+import { t } from "../i18n/text";
+
+export const Brand = () => (
+  <div class="brand">
+    <img src="icon.svg" alt="" width="30" height="30" />
+    RingMQ
+  </div>
+);
+
+interface Props {
+  session: Session;
+  onSession: (session: Session) => void;
+  children: ComponentChildren;
+}
+
+export function Login({ session, onSession, children }: Props) {
+  const { run, error } = useAction();
+  const logIn = (values: object) => run(async () => onSession((await send<Session>("POST", "session", values)).data));
+  return (
+    <main class="login">
+      <Brand />
+      <Form class="card stack" onSubmit={logIn}>
+        <Heading title={t("Log in")} />
+        <p class="muted">{t("{cluster}, from {node}", { cluster: session.cluster, node: session.node })}</p>
+        {session.login === "user" ? (
+          <>
+            <Input label="User" name="user" autocomplete="username" required autofocus />
+            <Input label="Secret" name="secret" type="password" autocomplete="current-password" required />
+          </>
+        ) : (
+          <>
+            <Input
+              label="Admin key"
+              name="adminKey"
+              type="password"
+              autocomplete="current-password"
+              required
+              autofocus
+            />
+            <small>{t("It is in the file that the setting adminKeyFile names.")}</small>
+          </>
+        )}
+        {!isSecureContext && <small>{t("This connection is not encrypted. Prefer HTTPS or an SSH tunnel.")}</small>}
+        <Problem error={error} />
+        <button type="submit" class="primary">
+          {t("Log in")}
+        </button>
+        {session.mayRead && (
+          <button type="button" onClick={() => onSession(session)}>
+            {t("Cancel")}
+          </button>
+        )}
+      </Form>
+      <div class="tools">{children}</div>
+    </main>
+  );
+}

@@ -1,0 +1,139 @@
+import { Download } from "lucide-preact";
+import { useMemo, useState } from "preact/hooks";
+import { save } from "../api/client";
+import { useApi } from "../api/hooks";
+import type { Located, Message } from "../api/types";
+import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
+import { column, Table } from "../components/table";
+import { bytes, hexDump, indentJson, instant, plain } from "../format";
+import { t } from "../i18n/text";
+import { currentRoute, href } from "../route";
+
+/** More than this would stall the browser; the download has the rest. */
+const SHOWN_BYTES = 128 * 1024;
+const VIEWS = ["Text", "JSON", "Hex"] as const;
+
+export function MessagePage({ name: topic }: { name: string }) {
+  const { ring, position } = currentRoute().query;
+  const located = useApi<Located>("message", { topic, ring, position });
+  return (
+    <>
+      <Heading title={t("Message")} parent={["Messages", "messages"]} />
+      <Loaded from={located}>
+        {(data) => (
+          <>
+            <div class="columns">
+              <Summary {...data.message} />
+              <Place {...data} />
+            </div>
+            <Body key={data.message.offsetId} {...data.message} />
+            <Card title={t("Properties")}>
+              <Facts items={Object.entries(data.message.properties)} />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Summary(message: Message) {
+  return (
+    <Card title={message.topic} aside={<a href={href(["topics", message.topic])}>{t("Show the topic")}</a>}>
+      <Facts
+        items={[
+          [t("Message id"), message.id ?? t("none")],
+          [t("Offset id"), message.offsetId],
+          [t("Queue"), message.queue],
+          [t("Offset"), message.offset],
+          [t("Tag"), message.tag ?? t("none")],
+          [t("Keys"), message.keys.join(" ") || t("none")],
+          [t("Sent"), instant(message.bornAt)],
+          [t("Sender"), message.bornHost],
+          [t("Stored"), instant(message.storedAt)],
+          [t("Retries"), message.retries],
+        ]}
+      />
+    </Card>
+  );
+}
+
+const yesOrNo = (value: boolean | null) =>
+  value === null ? t("unknown") : <Badge tone={value ? "good" : "warn"}>{t(value ? "Yes" : "No")}</Badge>;
+
+function Place({ message, logIndex, term, replicas }: Located) {
+  return (
+    <Card title={t("Where it lies")}>
+      <Facts
+        items={[
+          [t("Ring"), message.ring],
+          [t("Log position"), message.position],
+          [t("Log entry"), plain(logIndex)],
+          [t("Term"), plain(term)],
+        ]}
+      />
+      <Table<Located["replicas"][number]>
+        label={t("Replicas")}
+        rows={replicas}
+        id={(replica) => replica.node}
+        columns={[
+          column("Node", (replica) => replica.node),
+          column("Zone", (replica) => replica.zone ?? "–"),
+          column("Has it", (replica) => yesOrNo(replica.stored)),
+          column("Forced to disk", (replica) => yesOrNo(replica.forced)),
+        ]}
+      />
+    </Card>
+  );
+}
+
+function decode(base64: string) {
+  const data = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const shown = data.subarray(0, SHOWN_BYTES);
+  const text = new TextDecoder().decode(shown);
+  return { data, shown, views: { Text: text, JSON: indentJson(text), Hex: hexDump(shown) } };
+}
+
+function Body({ body, offsetId }: Message) {
+  const { data, shown, views } = useMemo(() => decode(body.base64), [body.base64]);
+  const readable = views.JSON === null ? "Text" : "JSON";
+  const [view, setView] = useState<(typeof VIEWS)[number]>(body.text === null ? "Hex" : readable);
+  return (
+    <Card
+      title={t("Body")}
+      aside={
+        <>
+          <small>{bytes(body.bytes)}</small>
+          {VIEWS.map((each) => (
+            <button
+              key={each}
+              type="button"
+              aria-pressed={each === view}
+              disabled={views[each] === null}
+              onClick={() => setView(each)}
+            >
+              {t(each)}
+            </button>
+          ))}
+          <button type="button" onClick={() => save(`${offsetId}${body.truncated ? "-partial" : ""}.bin`, data)}>
+            <Download />
+            {t("Download")}
+          </button>
+        </>
+      }
+    >
+      {(body.truncated || shown.length < data.length) && (
+        <Notice tone="info">
+          {t("The first {shown} are shown. The download has {saved}.", {
+            shown: bytes(shown.length),
+            saved: bytes(data.length),
+          })}
+        </Notice>
+      )}
+      {body.compressed && (
+        <Notice tone="info">{t("The producer has compressed this body. It is shown as it is stored.")}</Notice>
+      )}
+      <pre>{views[view]}</pre>
+    </Card>
+  );
+}

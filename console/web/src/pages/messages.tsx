@@ -1,0 +1,139 @@
+import { useMemo, useState } from "preact/hooks";
+import { get, url } from "../api/client";
+import { EVERY_MS, useApi, useResource } from "../api/hooks";
+import type { Messages, Rings } from "../api/types";
+import { Form, Input, TopicInput } from "../components/controls";
+import { Card, Empty, Heading, Loaded, Notice } from "../components/layout";
+import { MessagePages, MessageTable, TimeSpan, typedSpan } from "../components/message-list";
+import { type Phrase, t } from "../i18n/text";
+import { changeQuery, currentRoute, href } from "../route";
+
+const TAIL_ROWS = 100;
+
+interface Way {
+  by: string;
+  title: Phrase;
+  needs: string[];
+  takes: string[];
+}
+
+const WAYS: [Way, ...Way[]] = [
+  { by: "time", title: "By time", needs: ["topic"], takes: ["from", "to"] },
+  { by: "key", title: "By key", needs: ["topic", "key"], takes: ["from", "to"] },
+  { by: "id", title: "By id", needs: ["id"], takes: ["topic"] },
+  { by: "position", title: "By position", needs: ["topic", "ring", "queue", "offset"], takes: [] },
+  { by: "tail", title: "Live tail", needs: ["topic"], takes: [] },
+];
+
+export function MessagesPage() {
+  const { query } = currentRoute();
+  const way = WAYS.find(({ by }) => by === query.by) ?? WAYS[0];
+  const [searches, setSearches] = useState(0);
+  function search(values: Record<string, string>) {
+    const trimmed = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value.trim()]));
+    changeQuery({ ...trimmed, ...typedSpan(values) });
+    setSearches(searches + 1);
+  }
+  return (
+    <>
+      <Heading title={t("Messages")} />
+      <nav class="tabs" aria-label={t("Find messages")}>
+        {WAYS.map(({ by, title }) => (
+          <a
+            key={by}
+            href={href(["messages"], { by, topic: query.topic })}
+            aria-current={by === way.by ? "page" : undefined}
+          >
+            {t(title)}
+          </a>
+        ))}
+      </nav>
+      <Card>
+        <Form key={way.by} onSubmit={search}>
+          <TopicInput initial={query.topic} required={way.needs.includes("topic")} />
+          {way.by === "id" && <Input label="Message id" name="id" defaultValue={query.id} required wide />}
+          {way.by === "key" && <Input label="Key" name="key" defaultValue={query.key} required />}
+          {way.by === "position" && <PositionFields />}
+          {way.takes.includes("from") && <TimeSpan />}
+          <button type="submit" class="primary">
+            {t(way.by === "tail" ? "Follow" : "Find")}
+          </button>
+        </Form>
+      </Card>
+      <Card>
+        <Results key={`${searches} ${location.hash}`} {...way} />
+      </Card>
+    </>
+  );
+}
+
+function PositionFields() {
+  const { ring, queue = "0", offset = "0" } = currentRoute().query;
+  const rings = useApi<Rings>("rings").answer?.data.rings ?? [];
+  return (
+    <>
+      <Input label="Ring" name="ring" list="rings" defaultValue={ring ?? rings[0]?.name} required />
+      <datalist id="rings">
+        {rings.map(({ name }) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
+      <Input label="Queue" name="queue" type="number" min={0} defaultValue={queue} required />
+      <Input label="Offset" name="offset" inputMode="numeric" defaultValue={offset} required />
+    </>
+  );
+}
+
+function Results({ by, needs, takes }: Way) {
+  const { query } = currentRoute();
+  if (!needs.every((name) => query[name]))
+    return <Empty>{t("Fill in the fields above. Looking at messages does not consume them.")}</Empty>;
+  if (by === "tail") return <Tail topic={query.topic} />;
+  const parameters = Object.fromEntries([...needs, ...takes].map((name) => [name, query[name]]));
+  return (
+    <MessagePages path={`messages/by-${by}`} query={parameters} cursorAs={by === "position" ? "offset" : "cursor"}>
+      {(messages) => <MessageTable messages={messages} />}
+    </MessagePages>
+  );
+}
+
+/** Each call adds what came since the last; the oldest rows go. `more` tells that some were never shown. */
+function follow(topic?: string) {
+  let seen: Messages = { items: [], more: false, cursor: null };
+  return async (signal: AbortSignal) => {
+    const answer = await get<Messages>(url("messages/tail", { topic, cursor: seen.cursor, limit: TAIL_ROWS }), signal);
+    const { items, more, cursor } = answer.data;
+    seen = {
+      items: [...items.reverse(), ...seen.items].slice(0, TAIL_ROWS),
+      more: seen.more || (more && seen.cursor !== null),
+      cursor: cursor ?? seen.cursor,
+    };
+    return { ...answer, data: seen };
+  };
+}
+
+function Tail({ topic }: { topic?: string }) {
+  const [paused, setPaused] = useState(false);
+  const tail = useResource(
+    useMemo(() => follow(topic), [topic]),
+    paused ? undefined : EVERY_MS.figures,
+  );
+  return (
+    <>
+      <div class="row spread">
+        <small>{t("The newest {n} messages, newest first.", { n: TAIL_ROWS })}</small>
+        <button type="button" onClick={() => setPaused(!paused)}>
+          {t(paused ? "Resume" : "Pause")}
+        </button>
+      </div>
+      <Loaded from={tail}>
+        {({ items, more }) => (
+          <>
+            {more && <Notice tone="info">{t("Messages came faster than they are shown. Some were left out.")}</Notice>}
+            <MessageTable messages={items} empty="Waiting for messages…" />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,176 @@
+import { useState } from "preact/hooks";
+import { send } from "../api/client";
+import { EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
+import type { Outcome, Restart, Ring } from "../api/types";
+import { Input, Select } from "../components/controls";
+import { Buttons, Confirm } from "../components/dialog";
+import { Badge, Card, Notice, Problem, type Tone } from "../components/layout";
+import { clock, dateTime } from "../format";
+import { type Phrase, say, t } from "../i18n/text";
+
+function Operation(props: { action: string; request: object; label: Phrase; done: string }) {
+  return (
+    <Confirm<Outcome> {...props} possible={({ obstacles }) => obstacles.length === 0}>
+      {({ done, effects, obstacles }) =>
+        !done && (
+          <>
+            {effects.length > 0 && (
+              <Notice tone="info" role="status">
+                <strong>{t("What will happen")}</strong>
+                <ul>
+                  {effects.map((effect) => (
+                    <li key={effect.text}>{say(effect)}</li>
+                  ))}
+                </ul>
+              </Notice>
+            )}
+            {obstacles.map((obstacle) => (
+              <Notice key={obstacle.text} tone="bad" role="alert">
+                {say(obstacle)}
+              </Notice>
+            ))}
+          </>
+        )
+      }
+    </Confirm>
+  );
+}
+
+export function HandOver({ ring }: { ring: Ring }) {
+  const others = ring.replicas.filter(({ voter, node }) => voter && node !== ring.leader);
+  const [to, setTo] = useState((others.find(({ role }) => role === "follower") ?? others[0])?.node);
+  if (!to)
+    return (
+      <>
+        <Notice tone="warn">{t("The ring has no other voter.")}</Notice>
+        <Buttons />
+      </>
+    );
+  return (
+    <>
+      <Select label="New leader" value={to} options={others.map(({ node }) => [node, node])} onChange={setTo} />
+      <Operation
+        action="transfer-leader"
+        request={{ ring: ring.name, to }}
+        label="Hand over"
+        done={t("{node} leads now.", { node: to })}
+      />
+    </>
+  );
+}
+
+export function Maintenance({ node, on }: { node: string; on: boolean }) {
+  return (
+    <Operation
+      action="maintenance"
+      request={{ node, on }}
+      label={on ? "Begin maintenance" : "End maintenance"}
+      done={t(
+        on
+          ? "{node} is in maintenance. Wait until it leads no ring before you stop it."
+          : "The maintenance of {node} has ended.",
+        { node },
+      )}
+    />
+  );
+}
+
+export function RollingRestart({ nodes }: { nodes: string[] }) {
+  const [chosen, setChosen] = useState(nodes);
+  const [settle, setSettle] = useState("35");
+  const toggle = (node: string) => setChosen(nodes.filter((each) => chosen.includes(each) !== (each === node)));
+  return (
+    <>
+      <p>{t("These nodes restart one after the other. Each waits until the others have caught up.")}</p>
+      <div class="fields">
+        {nodes.map((node) => (
+          <label key={node} class="row">
+            <input type="checkbox" checked={chosen.includes(node)} onChange={() => toggle(node)} />
+            {node}
+          </label>
+        ))}
+      </div>
+      <Input
+        label="Seconds for clients to learn of a new leader"
+        type="number"
+        min={0}
+        value={settle}
+        onInput={(event) => setSettle(event.currentTarget.value)}
+      />
+      {chosen.length > 0 && settle ? (
+        <Operation
+          action="rolling-restart"
+          request={{ nodes: chosen, settleSeconds: Number(settle) }}
+          label="Restart"
+          done={t("The restart has begun. This page shows its progress.")}
+        />
+      ) : (
+        <Buttons close="Cancel" />
+      )}
+    </>
+  );
+}
+
+type State = Restart["state"] | Restart["nodes"][number]["state"];
+
+const STATES: Record<State, [Tone, Phrase]> = {
+  running: ["info", "Under way"],
+  done: ["good", "Done"],
+  failed: ["bad", "Failed"],
+  cancelled: ["neutral", "Cancelled"],
+  pending: ["neutral", "Not begun"],
+  draining: ["info", "Handing over"],
+  restarting: ["info", "Restarting"],
+  "awaiting-operator": ["warn", "Restart this node now"],
+};
+
+const StateBadge = ({ state }: { state: State }) => <Badge tone={STATES[state][0]}>{t(STATES[state][1])}</Badge>;
+
+/** The last rolling restart that this node ran, if any. */
+export function RestartProgress() {
+  const restart = useApi<Restart | null>("actions/rolling-restart", {}, EVERY_MS.figures).answer?.data;
+  const { mayOperate } = useSession();
+  const cancel = useAction();
+  if (!restart) return null;
+  const { state, nodes, error, log, startedAt } = restart;
+  return (
+    <Card
+      title={t("Rolling restart")}
+      aside={
+        <>
+          <small>{dateTime(startedAt)}</small>
+          <span role="status">
+            <StateBadge state={state} />
+          </span>
+          {mayOperate && state === "running" && (
+            <button type="button" onClick={() => cancel.run(() => send("DELETE", "actions/rolling-restart"))}>
+              {t("Stop the restart")}
+            </button>
+          )}
+        </>
+      }
+    >
+      {state === "running" && (
+        <progress
+          aria-label={t("Rolling restart")}
+          max={nodes.length}
+          value={nodes.filter((node) => node.state === "done").length}
+        />
+      )}
+      {state !== "done" && (
+        <ol class="steps" aria-live="polite">
+          {nodes.map((step) => (
+            <li key={step.node}>
+              {step.node} <StateBadge state={step.state} />
+            </li>
+          ))}
+        </ol>
+      )}
+      <Problem error={cancel.error ?? (error && say(error))} />
+      <details>
+        <summary>{t("Log")}</summary>
+        <pre lang="en">{log.map(({ at, line }) => `${clock(at)}  ${line}`).join("\n")}</pre>
+      </details>
+    </Card>
+  );
+}

@@ -1,0 +1,85 @@
+import { useApi } from "../api/hooks";
+import type { Setting, Settings } from "../api/types";
+import { Filter, Search, Select } from "../components/controls";
+import { Badge, Card, Heading, Loaded, Notice } from "../components/layout";
+import { column, Table } from "../components/table";
+import { named, type Phrase, t } from "../i18n/text";
+import { changeQuery, currentRoute } from "../route";
+
+const SOURCES: Record<string, Phrase> = { default: "Default", file: "From the file", ring: "Changed in the ring" };
+
+const drifts = (setting: Setting) => setting.differs && !setting.perNode;
+
+export function SettingsPage() {
+  const { ring, search = "", differing, changed } = currentRoute().query;
+  const loaded = useApi<Settings>("settings", { ring });
+  const wanted = ({ key, differs, values }: Setting) =>
+    key.toLowerCase().includes(search.trim().toLowerCase()) &&
+    (!differing || differs) &&
+    (!changed || values.some(({ source }) => source !== null && source !== "default"));
+  return (
+    <>
+      <Heading title={t("Settings")} />
+      <Loaded from={loaded}>
+        {({ ring, rings, settings }) => (
+          <>
+            {settings.some(drifts) && (
+              <Notice tone="warn">
+                {t("The nodes differ in: {keys}.", {
+                  keys: settings
+                    .filter(drifts)
+                    .map(({ key }) => key)
+                    .join(", "),
+                })}
+              </Notice>
+            )}
+            <Card>
+              <div class="fields spread">
+                <div class="row">
+                  <Search />
+                  <Filter name="differing" label="Only what differs between nodes" />
+                  <Filter name="changed" label="Only what was set" />
+                </div>
+                {rings.length > 1 && (
+                  <Select
+                    label="Ring"
+                    value={ring}
+                    options={rings.map((name) => [name, name])}
+                    onChange={(ring) => changeQuery({ ring })}
+                  />
+                )}
+              </div>
+              <Table<Setting>
+                label={t("Settings")}
+                rows={settings.filter(wanted)}
+                id={({ key }) => key}
+                columns={[
+                  column("Setting", (setting) => (
+                    <>
+                      {setting.key} {drifts(setting) && <Badge tone="warn">{t("Differs")}</Badge>}
+                      <small lang="en">{setting.meaning}</small>
+                    </>
+                  )),
+                  column("Effective value", (setting) => <Values values={setting.values} />),
+                  column("Default", ({ defaultValue }) => <code>{defaultValue || "–"}</code>),
+                ]}
+              />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+/** One line if all nodes agree in value and source, else a line for each. */
+function Values({ values }: Pick<Setting, "values">) {
+  const agree = values.every(({ value, source }) => value === values[0]?.value && source === values[0].source);
+  return (agree ? values.slice(0, 1) : values).map(({ node, value, source }) => (
+    <p key={node}>
+      {!agree && <span class="muted">{node}: </span>}
+      {source !== null && <code>{value || "–"} </code>}
+      <Badge tone={source === null || source === "default" ? "neutral" : "info"}>{named(SOURCES, source)}</Badge>
+    </p>
+  ));
+}

@@ -1,0 +1,101 @@
+import { EVERY_MS, useApi } from "../api/hooks";
+import type { TopicDetails, TopicQueue, TopicRow } from "../api/types";
+import { Filter } from "../components/controls";
+import { Card, Facts, Heading, Loaded } from "../components/layout";
+import { Listing } from "../components/listing";
+import { column, figure, PagedTable, paging } from "../components/table";
+import { count, dateTime, rate } from "../format";
+import { t } from "../i18n/text";
+import { currentRoute, href } from "../route";
+import { GroupList } from "./groups";
+
+export function TopicsPage() {
+  return (
+    <>
+      <Heading title={t("Topics")} />
+      <Card>
+        <Listing<TopicRow>
+          path="topics"
+          label="Topics"
+          filter={{ system: currentRoute().query.system }}
+          columns={[
+            column("Topic", ({ name }) => <a href={href(["topics", name])}>{name}</a>, "name"),
+            figure("Queues", (topic) => count(topic.queues)),
+            figure("Messages", (topic) => count(topic.messages), "messages"),
+            figure("Messages in", (topic) => rate(topic.inPerSecond), "rate"),
+            figure("Groups", (topic) => count(topic.groups)),
+            figure("Lag", (topic) => count(topic.lag), "lag"),
+          ]}
+        >
+          <Filter name="system" label="With system topics" />
+        </Listing>
+      </Card>
+    </>
+  );
+}
+
+export function TopicPage({ name }: { name: string }) {
+  const details = useApi<TopicDetails>("topic", { name, ...paging("queues") }, EVERY_MS.lists);
+  return (
+    <>
+      <Heading title={name} parent={["Topics", "topics"]}>
+        <a class="button" href={href(["messages"], { topic: name })}>
+          {t("Find messages")}
+        </a>
+        <a class="button" href={href(["messages"], { by: "tail", topic: name })}>
+          {t("Live tail")}
+        </a>
+      </Heading>
+      <Loaded from={details}>
+        {({ topic, queues }) => (
+          <>
+            <Facts
+              large
+              items={[
+                [t("Messages"), count(topic.messages)],
+                [t("Messages in"), rate(topic.inPerSecond)],
+                [t("Queues"), count(topic.queues)],
+                [t("Lag"), count(topic.lag)],
+              ]}
+            />
+            <Card title={t("Queues")}>
+              <Queues topic={name} queues={queues} />
+            </Card>
+            <Card title={t("Groups")}>
+              <GroupList topic={name} />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function access({ readable, writable }: TopicQueue) {
+  if (readable) return t(writable ? "Read and write" : "Read-only");
+  return t(writable ? "Write-only" : "none");
+}
+
+function Queues({ topic, queues }: { topic: string; queues: TopicDetails["queues"] }) {
+  const stored = (queue: TopicQueue, at: number | null) => (queue.minOffset === queue.maxOffset ? "–" : dateTime(at));
+  return (
+    <PagedTable<TopicQueue>
+      label={t("Queues")}
+      page={queues}
+      parameter="queues"
+      id={({ ring, queue }) => `${ring} ${queue}`}
+      columns={[
+        column("Queue", ({ ring, queue, minOffset: offset }) => (
+          <a href={href(["messages"], { by: "position", topic, ring, queue, offset })}>
+            {ring} / {queue}
+          </a>
+        )),
+        column("Access", access),
+        figure("First offset", (queue) => queue.minOffset),
+        figure("End offset", (queue) => queue.maxOffset),
+        figure("Oldest message", (queue) => stored(queue, queue.firstAt)),
+        figure("Newest message", (queue) => stored(queue, queue.lastAt)),
+      ]}
+    />
+  );
+}

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { bytes, count, dateTime, duration, hexDump, indentJson, percent, plain, rate } from "../src/format";
+
+test("unknown is never 0, and 0 is never unknown", () => {
+  for (const format of [bytes, count, dateTime, duration, percent, plain, rate]) {
+    assert.equal(format(null), "unknown");
+    assert.equal(format(undefined), "unknown");
+    assert.match(format(0), /^\d/);
+  }
+});
+
+test("64-bit numbers keep every digit", () => {
+  assert.equal(count("9223372036854775807"), "9,223,372,036,854,775,807");
+  assert.equal(indentJson('{"id":9223372036854775807}'), '{\n  "id": 9223372036854775807\n}');
+});
+
+test("figures get a fitting unit", () => {
+  assert.deepEqual([0, 1023, 1536, 2 ** 40].map(bytes), ["0 B", "1,023 B", "1.5 KiB", "1 TiB"]);
+  assert.deepEqual([0, 12, 1500, 600_000, 259_200_000].map(duration), ["0 s", "12 ms", "1.5 s", "10 min", "3 d"]);
+});
+
+test("JSON is indented as the platform does it", () => {
+  const value = { 'a "{,:': [1, {}, [], { b: " \\ ] " }], c: null };
+  assert.equal(indentJson(JSON.stringify(value, null, "\t")), JSON.stringify(value, null, 2));
+  assert.equal(indentJson("{no"), null);
+});
+
+test("deep JSON stays in proportion", () => {
+  const deep = "[".repeat(2000) + "]".repeat(2000);
+  assert.ok((indentJson(deep) as string).length < 50 * deep.length);
+});
+
+test("hex has positions and printable characters", () => {
+  assert.equal(
+    hexDump(Uint8Array.from([...Array(16).fill(0), 65, 255])).split("\n")[1],
+    `00000010  ${"41 ff".padEnd(47)}  A.`,
+  );
+});
