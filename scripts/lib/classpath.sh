@@ -43,6 +43,8 @@ is_built() {
   local changed
   changed=$(find pom.xml remoting store raft broker namesrv client raft-admin bench chaos system-tests -name target -prune -o \
     -newer "$RINGMQ_STAMP" \( -name pom.xml -o -path '*/src/main/*' \) -type f -print -quit)
+  [ -z "$changed" ] || return 1
+  changed=$(find console/web/{src,build,package-lock.json} -newer "$RINGMQ_STAMP" -type f -print -quit)
   [ -z "$changed" ]
 }
 
@@ -66,6 +68,8 @@ build() {
     echo "error: this needs a JDK of version 17 or later, and javac on the PATH is of version ${version:-unknown}" >&2
     return 1
   fi
+  . scripts/lib/node.sh
+  ensure_node
   stamp_time=$(mktemp)
   echo "building; the first time this downloads libraries and takes a few minutes" >&2
   if ! mvn -B -Dstyle.color=never package -DskipTests -pl "${RINGMQ_RUN_MODULES// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | tell_progress; then
@@ -73,6 +77,7 @@ build() {
     echo "error: the build has failed; all it said is in $PWD/$RINGMQ_BUILD_LOG" >&2
     return 1
   fi
+  grep 'the console is built without' "$RINGMQ_BUILD_LOG" >&2 || true
   echo "starting a broker once, to learn which classes that takes" >&2
   archive_classes
   mv "$stamp_time" "$RINGMQ_STAMP"

@@ -1,15 +1,20 @@
 # shellcheck shell=bash
-# Sourced by scripts/test: makes sure that node and npm are there.
+# Sourced by the scripts that build and test: Node.js, which bundles the console's pages, and the browser that tests them. Both are installed
+# as root on Debian or Ubuntu. Where they cannot be had the functions say so and go on.
 
-# Installs them as root on Debian or Ubuntu. Where they cannot be had it says so and goes on.
 ensure_node() {
   command -v node >/dev/null 2>&1 && command -v npm >/dev/null 2>&1 && return 0
-  if command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" -eq 0 ]; then
-    echo "installing nodejs and npm" >&2
-    if timeout 120 apt-get update -qq \
-      && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get install -y -qq --no-install-recommends nodejs npm >/dev/null; then
-      return 0
-    fi
-  fi
-  echo "no node and npm: the test of a client that runs on them will be skipped" >&2
+  try_install nodejs npm || echo "no node and npm: the console will have no pages, and tests that need them will be skipped" >&2
+}
+
+ensure_chromium() {
+  command -v "${RINGMQ_CHROMIUM:-chromium}" >/dev/null 2>&1 && return 0
+  try_install chromium fonts-wqy-microhei || echo "no chromium: the tests of the console's pages will be skipped" >&2
+}
+
+try_install() {
+  command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" -eq 0 ] || return 1
+  echo "installing $*" >&2
+  timeout 120 apt-get update -qq &&
+    DEBIAN_FRONTEND=noninteractive timeout 600 apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
