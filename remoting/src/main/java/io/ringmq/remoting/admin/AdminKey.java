@@ -8,17 +8,16 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +45,6 @@ public final class AdminKey {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int MIN_BYTES = 32;
     private static final int MAX_BYTES = 4096;
-    private static final Set<PosixFilePermission> FOR_OTHERS = Set.of(
-            PosixFilePermission.GROUP_READ,
-            PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.OTHERS_READ,
-            PosixFilePermission.OTHERS_WRITE);
 
     /** A key that stands alone or in quotation marks, and a comment behind it. */
     private static final Pattern COMMENTED = Pattern.compile("(\\S{32,}|\"[^\"]{32,}\"|'[^']{32,}')\\s+#.*");
@@ -58,17 +52,43 @@ public final class AdminKey {
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]{32,})\"|'([^']{32,})'|“([^”]{32,})”");
 
     private final SecretKeySpec key;
-    /** What a release that took such a file as it stands signs with; null if that is the same. */
-    private final @Nullable SecretKeySpec earlier;
+    /** Accepted too: what a release that took the file as it stands signs with, and the second key of a rotation. */
+    private final List<SecretKeySpec> others;
 
-    private AdminKey(SecretKeySpec key, @Nullable SecretKeySpec earlier) {
+    private AdminKey(SecretKeySpec key, Stream<SecretKeySpec> others) {
         this.key = key;
-        this.earlier = key.equals(earlier) ? null : earlier;
+        this.others = others.filter(other -> !other.equals(key)).toList();
     }
 
     /** The key with this secret text, 32 to 4,096 bytes; white space around it does not count. */
     public static AdminKey of(String secret) {
-        return new AdminKey(key(secret), null);
+        return new AdminKey(key(secret), Stream.empty());
+    }
+
+    /** A key that signs as this one, and accepts the signatures of both. */
+    public AdminKey or(AdminKey second) {
+        return new AdminKey(key, Stream.concat(others.stream(), second.all()));
+    }
+
+    private Stream<SecretKeySpec> all() {
+        return Stream.concat(Stream.of(key), others.stream());
+    }
+
+    /** Keys of 32 bytes for another purpose: one for each key that is accepted, first for the one that signs. */
+    public List<byte[]> derive(String purpose) {
+        // No signed request has this code.
+        Command label = Command.request(-1, Map.of("purpose", purpose));
+        return all().map(each -> signature(each, label)).toList();
+    }
+
+    /** Whether a request claims to be signed with an admin key. */
+    public static boolean isClaimedBy(Command request) {
+        return request.fields().containsKey(SIGNATURE_FIELD);
+    }
+
+    /** Whether {@link #sign} adds this field. */
+    public static boolean isSignatureField(String name) {
+        return name.equals(SIGNATURE_FIELD) || name.equals(TIME_FIELD) || name.equals(NONCE_FIELD);
     }
 
     private static SecretKeySpec key(String secret) {
@@ -95,16 +115,9 @@ public final class AdminKey {
                             + place
                             + ")");
         }
-        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view != null && view.readAttributes().permissions().stream().anyMatch(FOR_OTHERS::contains)) {
-            throw new IOException("admin key file " + place + " is open to others; use: chmod 600 " + place);
-        }
-        String text = TextFile.read(file, "admin key file");
-        if (text.indexOf(TextFile.UNREADABLE) >= 0) {
-            throw new IOException("admin key file " + place + " has characters that are not UTF-8; save it as UTF-8");
-        }
+        String text = TextFile.readSecret(file, "admin key file");
         try {
-            return new AdminKey(key(secret(text)), earlier(file));
+            return new AdminKey(key(secret(text)), Stream.ofNullable(earlier(file)));
         } catch (IllegalArgumentException e) {
             throw new IOException("admin key file " + place + ": " + e.getMessage(), e);
         }
@@ -159,7 +172,8 @@ public final class AdminKey {
         if (time == null || nonce == null || given == null) {
             return null;
         }
-        boolean intact = isSigned(key, request, given) || (earlier != null && isSigned(earlier, request, given));
+        boolean intact =
+                isSigned(key, request, given) || others.stream().anyMatch(other -> isSigned(other, request, given));
         // The time of an intact request is what sign() has written.
         return intact ? new Proof(Long.parseLong(time), nonce) : null;
     }

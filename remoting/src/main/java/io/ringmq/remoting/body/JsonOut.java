@@ -76,7 +76,11 @@ final class JsonOut {
     }
 
     <T> JsonOut list(String name, Collection<T> values, BiConsumer<JsonOut, T> element) {
-        name(name).begin('[');
+        return name(name).list(values, element);
+    }
+
+    <T> JsonOut list(Collection<T> values, BiConsumer<JsonOut, T> element) {
+        begin('[');
         values.forEach(value -> element.accept(this, value));
         return end(']');
     }

@@ -84,6 +84,12 @@ public final class SendHeaders {
             return command.fields().get(new HeaderReader(command).has(SHORT.topic) ? "n" : "bname");
         }
 
+        /** The topic that {@link #parse} would read; empty if there is none. */
+        public static String topic(Command command) {
+            String topic = command.fields().get(SHORT.topic);
+            return topic == null ? command.fields().getOrDefault(LONG.topic, "") : topic;
+        }
+
         /** The properties of the message, of a request whose other fields nobody needs yet. */
         public static String properties(Command command) {
             String properties = command.fields().get(new HeaderReader(command).has(SHORT.topic) ? "i" : "properties");

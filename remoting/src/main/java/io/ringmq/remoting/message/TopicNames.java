@@ -80,6 +80,12 @@ public final class TopicNames {
         return mark >= 0 && retryTopic.startsWith(topic, mark + 1) && retryTopic.length() == mark + 1 + topic.length();
     }
 
+    /** The group that a retry topic of either kind belongs to. */
+    public static String groupOfRetry(String retryTopic) {
+        int mark = retryTopic.indexOf(POP_RETRY_MARK);
+        return retryTopic.substring(RETRY_PREFIX.length(), mark < 0 ? retryTopic.length() : mark);
+    }
+
     /** Dead-letter topic of a consumer group. */
     public static String deadLetter(String group) {
         return DLQ_PREFIX + group;

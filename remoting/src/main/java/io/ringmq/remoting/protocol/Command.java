@@ -3,6 +3,7 @@ package io.ringmq.remoting.protocol;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,13 @@ public record Command(
     public Command withField(String name, String value) {
         Map<String, String> changed = new FieldMap(fields);
         changed.put(name, value);
+        return withFields(changed);
+    }
+
+    /** A copy without some fields, and with others added or changed. */
+    public Command replacingFields(Predicate<String> removed, Map<String, String> added) {
+        Map<String, String> changed = new FieldMap(fields, removed);
+        added.forEach(changed::put);
         return withFields(changed);
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,16 @@ final class FieldMap extends AbstractMap<String, String> {
     FieldMap() {}
 
     FieldMap(Map<String, String> fields) {
-        fields.forEach(this::put);
+        this(fields, name -> false);
+    }
+
+    /** A copy without some fields. */
+    FieldMap(Map<String, String> fields, Predicate<String> leftOut) {
+        fields.forEach((name, value) -> {
+            if (!leftOut.test(name)) {
+                append(name, value);
+            }
+        });
     }
 
     @Override
@@ -37,13 +47,17 @@ final class FieldMap extends AbstractMap<String, String> {
             pairs[at + 1] = value;
             return before;
         }
+        append(name, value);
+        return null;
+    }
+
+    private void append(String name, String value) {
         if (2 * size == pairs.length) {
             pairs = Arrays.copyOf(pairs, 2 * pairs.length);
         }
         pairs[2 * size] = name;
         pairs[2 * size + 1] = value;
         size++;
-        return null;
     }
 
     @Override

@@ -175,6 +175,9 @@ public final class RequestCode {
     /** RingMQ's own: makes a producer known that numbers its messages; see {@code SequenceFields}. */
     public static final int OPEN_PRODUCER = 9131;
 
+    /** RingMQ's own, from a nameserver over a broker's connection: whether a user may make a request. */
+    public static final int CHECK_ACCESS = 9161;
+
     public static final int POP_MESSAGE = 200050;
     public static final int ACK_MESSAGE = 200051;
     public static final int PEEK_MESSAGE = 200052;

@@ -10,6 +10,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
 
 /** Small text files that people write, in whichever encoding their editor saved them. */
 public final class TextFile {
@@ -18,6 +21,12 @@ public final class TextFile {
 
     private static final int MAX_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    private static final Set<PosixFilePermission> FOR_OTHERS = Set.of(
+            PosixFilePermission.GROUP_READ,
+            PosixFilePermission.GROUP_WRITE,
+            PosixFilePermission.OTHERS_READ,
+            PosixFilePermission.OTHERS_WRITE);
 
     private TextFile() {}
 
@@ -71,5 +80,19 @@ public final class TextFile {
         }
         String reason = failure instanceof FileSystemException detailed ? detailed.getReason() : failure.getMessage();
         return "can not be used: " + (reason == null ? failure.toString() : reason);
+    }
+
+    /** As {@link #read}, of a file that nobody but its owner may read or write, and in which every character counts. */
+    public static String readSecret(Path file, String what) throws IOException {
+        String text = read(file, what);
+        Path place = file.toAbsolutePath().normalize();
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view != null && view.readAttributes().permissions().stream().anyMatch(FOR_OTHERS::contains)) {
+            throw new IOException(what + " " + place + " is open to others; use: chmod 600 " + place);
+        }
+        if (text.indexOf(UNREADABLE) >= 0) {
+            throw new IOException(what + " " + place + " has characters that are not UTF-8; save it as UTF-8");
+        }
+        return text;
     }
 }

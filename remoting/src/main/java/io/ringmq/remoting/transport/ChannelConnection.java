@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     private final ConnectionLimits limits;
     private final PendingCalls calls;
 
+    private volatile ConnectionQuotas.@Nullable Anonymous anonymous;
     private long inFlightBytes;
     private boolean paused;
     private boolean flushScheduled;
@@ -58,15 +60,37 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         calls = new PendingCalls(loop, remoteAddress, limits.maxCalls());
     }
 
-    /** Makes a connected channel speak the protocol. Called on the channel's event loop. */
-    static ChannelConnection install(String id, Channel channel, ConnectionContext context) {
+    /**
+     * Makes a connected channel speak the protocol. Called on the channel's event loop.
+     *
+     * @param anonymous bounds the connection until it is authenticated; null if nothing does
+     */
+    static ChannelConnection install(
+            String id, Channel channel, ConnectionContext context, ConnectionQuotas.@Nullable Anonymous anonymous) {
         ChannelConnection connection = new ChannelConnection(id, channel, context);
+        connection.anonymous = anonymous;
         channel.pipeline()
                 // Watching what is written as well would cost a promise and a listener for each write.
                 .addLast(new IdleStateHandler(context.limits().idleTimeoutSeconds(), 0, 0))
-                .addLast(new FrameDecoder())
+                .addLast(new FrameDecoder(connection::buffers))
                 .addLast(connection);
         return connection;
+    }
+
+    private void buffers(int bytes) {
+        ConnectionQuotas.Anonymous bounded = anonymous;
+        if (bounded != null) {
+            bounded.buffers(bytes);
+        }
+    }
+
+    /** Ends the bounds of an anonymous connection. From any thread. */
+    void authenticated() {
+        ConnectionQuotas.Anonymous bounded = anonymous;
+        if (bounded != null) {
+            anonymous = null;
+            bounded.authenticated();
+        }
     }
 
     @Override
@@ -141,7 +165,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
             try {
                 write(response);
             } catch (CommandException e) {
-                LOG.error("Cannot answer {}", remoteAddress, e);
+                context.log().error("Cannot answer " + remoteAddress, e);
                 write(response.withFields(Map.of())
                         .withBody(Command.EMPTY_BODY)
                         .reply(ResponseCode.SYSTEM_ERROR, "the answer does not fit a frame"));
@@ -194,7 +218,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent) {
-            LOG.info("Closing {}: silent for {} s", this, limits.idleTimeoutSeconds());
+            context.log().info("Closing " + this + ": silent for " + limits.idleTimeoutSeconds() + " s");
             channel.close();
         }
     }
@@ -204,9 +228,9 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
             LOG.debug("Closing {}: {}", this, cause.toString());
         } else if (cause instanceof IOException) {
-            LOG.info("Closing {}: {}", this, cause.toString());
+            context.log().info("Closing " + this + ": " + cause);
         } else {
-            LOG.error("Closing {}", this, cause);
+            context.log().error("Closing " + this, cause);
         }
         channel.close();
         UsedUpMemory.report(cause);
@@ -240,7 +264,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     }
 
     private void malformed(MalformedFrameException e) {
-        LOG.warn("Closing {}: {}", this, e.getMessage());
+        context.log().warn("Closing " + this + ": " + e.getMessage());
         Command request = e.request();
         if (request != null && !request.isResponse() && !request.isOneway()) {
             write(request.reply(ResponseCode.SYSTEM_ERROR, e.getMessage()));
@@ -328,7 +352,8 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
 
     private void closeIfSlow() {
         if (channel.bytesBeforeWritable() > limits.maxQueuedBytes()) {
-            LOG.warn("Closing {}: it leaves more than {} bytes unread", this, limits.maxQueuedBytes());
+            context.log()
+                    .warn("Closing " + this + ": it leaves more than " + limits.maxQueuedBytes() + " bytes unread");
             channel.close();
         }
     }

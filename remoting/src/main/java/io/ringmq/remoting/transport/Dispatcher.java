@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +22,18 @@ final class Dispatcher implements AutoCloseable {
 
     private final HandlerTable handlers;
     private final ThreadPoolExecutor workers;
+    private final @Nullable Gate gate;
+    private final ThrottledLog failures;
 
-    Dispatcher(HandlerTable handlers, String workerName, int workerThreads, int workerQueueCapacity) {
+    Dispatcher(
+            HandlerTable handlers,
+            String workerName,
+            int workerThreads,
+            int workerQueueCapacity,
+            @Nullable Gate gate,
+            ThrottledLog failures) {
+        this.gate = gate;
+        this.failures = failures;
         this.handlers = handlers;
         workers = new ThreadPoolExecutor(
                 workerThreads,
@@ -40,7 +51,18 @@ final class Dispatcher implements AutoCloseable {
     }
 
     void dispatch(PendingReply reply) {
-        Command request = reply.request();
+        if (gate == null) {
+            route(reply.request(), reply);
+            return;
+        }
+        try {
+            gate.check(reply.request(), new AtGate(reply));
+        } catch (RuntimeException e) {
+            fail(reply, e);
+        }
+    }
+
+    private void route(Command request, PendingReply reply) {
         HandlerTable.Entry entry = handlers.find(request.code());
         if (entry == null) {
             refuse(
@@ -48,42 +70,44 @@ final class Dispatcher implements AutoCloseable {
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                     " request type " + request.code() + " not supported");
         } else if (entry.onWorker()) {
-            dispatchToWorker(entry.handler(), reply);
+            dispatchToWorker(entry.handler(), request, reply);
         } else {
-            handle(entry.handler(), reply);
+            handle(entry.handler(), request, reply);
         }
     }
 
-    private void dispatchToWorker(RequestHandler handler, PendingReply reply) {
+    private void dispatchToWorker(RequestHandler handler, Command request, PendingReply reply) {
         try {
-            workers.execute(() -> handle(handler, reply));
+            workers.execute(() -> handle(handler, request, reply));
         } catch (RejectedExecutionException e) {
             LOG.debug("No worker for request code {}", reply.request().code(), e);
             refuse(reply, ResponseCode.SYSTEM_BUSY, "[OVERLOAD]system busy, start flow control for a while");
         }
     }
 
-    private static void handle(RequestHandler handler, PendingReply reply) {
-        Command request = reply.request();
+    private void handle(RequestHandler handler, Command request, PendingReply reply) {
         try {
             handler.handle(request, reply);
             reply.handlerReturned();
-        } catch (CommandException e) {
-            refuse(reply, e.responseCode(), e.getMessage());
-        } catch (MalformedBodyException e) {
-            // A body that is not what the request says is the client's mistake, not a failure of the server.
-            refuse(reply, ResponseCode.INVALID_PARAMETER, e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Request code {} from {} failed",
-                    request.code(),
-                    reply.connection().remoteAddress(),
-                    e);
+            fail(reply, e);
+        }
+    }
+
+    private void fail(PendingReply reply, RuntimeException failure) {
+        int code = reply.request().code();
+        if (failure instanceof CommandException refusal) {
+            refuse(reply, refusal.responseCode(), refusal.getMessage());
+        } else if (failure instanceof MalformedBodyException) {
+            // A body that is not what the request says is the client's mistake, not a failure of the server.
+            refuse(reply, ResponseCode.INVALID_PARAMETER, failure.getMessage());
+        } else {
+            failures.error(
+                    "Request code " + code + " from " + reply.connection().remoteAddress() + " failed", failure);
             refuse(
                     reply,
                     ResponseCode.SYSTEM_ERROR,
-                    "internal error while handling request code " + request.code()
-                            + ", the server's log has the details");
+                    "internal error while handling request code " + code + ", the server's log has the details");
         }
     }
 
@@ -101,5 +125,34 @@ final class Dispatcher implements AutoCloseable {
     @Override
     public void close() {
         workers.shutdown();
+    }
+
+    private final class AtGate implements Gate.Admission {
+        private final PendingReply reply;
+
+        AtGate(PendingReply reply) {
+            this.reply = reply;
+        }
+
+        @Override
+        public Connection connection() {
+            return reply.connection();
+        }
+
+        @Override
+        public void authenticated() {
+            reply.connection().authenticated();
+        }
+
+        @Override
+        public void admit(Command request, UnaryOperator<Command> answering) {
+            reply.answering(answering);
+            route(request, reply);
+        }
+
+        @Override
+        public void refuse(int responseCode, @Nullable String remark) {
+            Dispatcher.refuse(reply, responseCode, remark);
+        }
     }
 }

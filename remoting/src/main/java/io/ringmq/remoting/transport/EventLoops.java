@@ -7,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
 
 /** The I/O threads of a process, shared by its servers and clients, which are closed before it. */
 public final class EventLoops implements AutoCloseable {
@@ -27,6 +28,12 @@ public final class EventLoops implements AutoCloseable {
     /** One of the loops, to run short tasks beside its I/O; from there requests go out without another hop. */
     public Executor next() {
         return group.next();
+    }
+
+    /** A log for what peers cause, by the clock of the loops. */
+    ThrottledLog throttled(Logger log) {
+        return new ThrottledLog(
+                log, () -> TimeUnit.NANOSECONDS.toMillis(group.ticker().nanoTime()));
     }
 
     EventLoopGroup group() {

@@ -7,10 +7,23 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
 import io.ringmq.remoting.protocol.MalformedFrameException;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /** Cuts the stream into an {@link InboundFrame} each; after one MalformedFrameException the rest is thrown away. */
 final class FrameDecoder extends ByteToMessageDecoder {
+    private final IntConsumer buffered;
     private boolean malformed;
+
+    /** @param buffered told after each read how much memory the incomplete frame takes */
+    FrameDecoder(IntConsumer buffered) {
+        this.buffered = buffered;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        super.channelRead(context, bytes);
+        buffered.accept(internalBuffer().capacity());
+    }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {

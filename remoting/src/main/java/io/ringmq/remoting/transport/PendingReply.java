@@ -2,6 +2,7 @@ package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.protocol.Command;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 
 /** A request that is being handled, and the memory it holds until it is answered. */
 final class PendingReply implements Responder {
@@ -10,10 +11,18 @@ final class PendingReply implements Responder {
     private final int sizeBytes;
     private final AtomicBoolean answered = new AtomicBoolean();
 
+    /** Set before the handler is called. */
+    private UnaryOperator<Command> answering = UnaryOperator.identity();
+
     PendingReply(ChannelConnection connection, Command request, int sizeBytes) {
         this.connection = connection;
         this.request = request;
         this.sizeBytes = sizeBytes;
+    }
+
+    /** Has the answer pass through a function. */
+    void answering(UnaryOperator<Command> function) {
+        answering = function;
     }
 
     Command request() {
@@ -21,7 +30,7 @@ final class PendingReply implements Responder {
     }
 
     @Override
-    public Connection connection() {
+    public ChannelConnection connection() {
         return connection;
     }
 
@@ -37,14 +46,14 @@ final class PendingReply implements Responder {
 
     /** Sends the answer unless there was one before; returns whether it was the first. */
     boolean replyFirst(Command response) {
-        if (request.isOneway()) {
-            return true;
+        if (!answered.compareAndSet(false, true)) {
+            return request.isOneway();
         }
-        boolean first = answered.compareAndSet(false, true);
-        if (first) {
-            connection.answer(response, sizeBytes);
+        Command answer = answering.apply(response);
+        if (!request.isOneway()) {
+            connection.answer(answer, sizeBytes);
         }
-        return first;
+        return true;
     }
 
     /** Called when the handler has returned: nothing else tells that a oneway request is done with. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ public final class RemotingClient implements AutoCloseable {
     private final ClientOptions options;
     private final EventLoops loops;
     private final @Nullable ClientTls tls;
+    private final UnaryOperator<Command> signer;
     private final Dispatcher dispatcher;
     private final ConnectionContext context;
     private final Bootstrap bootstrap;
@@ -61,14 +63,35 @@ public final class RemotingClient implements AutoCloseable {
             EventLoops loops,
             ConnectionListener listener,
             @Nullable ClientTls tls) {
+        this(options, forServerRequests, loops, listener, tls, UnaryOperator.identity());
+    }
+
+    /** @param signer signs each request, on the thread that makes it */
+    public RemotingClient(
+            ClientOptions options,
+            HandlerTable forServerRequests,
+            EventLoops loops,
+            ConnectionListener listener,
+            @Nullable ClientTls tls,
+            UnaryOperator<Command> signer) {
+        this.signer = signer;
         this.tls = tls;
         this.options = options;
         this.loops = loops;
         dispatcher = new Dispatcher(
-                forServerRequests, "remoting-client-worker", options.workerThreads(), options.workerQueueCapacity());
+                forServerRequests,
+                "remoting-client-worker",
+                options.workerThreads(),
+                options.workerQueueCapacity(),
+                null,
+                loops.throttled(LOG));
         // The bound per connection suffices: a client chooses whom it talks to.
         context = new ConnectionContext(
-                ConnectionLimits.of(options), new InFlightBytes(Long.MAX_VALUE), dispatcher, listener);
+                ConnectionLimits.of(options),
+                new InFlightBytes(Long.MAX_VALUE),
+                dispatcher,
+                listener,
+                loops.throttled(LOG));
         bootstrap = new Bootstrap()
                 .group(loops.group())
                 .channel(NioSocketChannel.class)
@@ -93,13 +116,13 @@ public final class RemotingClient implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(new ConnectionClosedException("the client is closed"));
         }
-        return link(address).invoke(request, timeoutMs);
+        return link(address).invoke(signer.apply(request), timeoutMs);
     }
 
     /** Sends a request that gets no answer; dropped if no connection can be made. */
     public void sendOneway(String address, Command request) {
         if (!closed) {
-            link(address).sendOneway(request);
+            link(address).sendOneway(signer.apply(request));
         }
     }
 
@@ -210,7 +233,7 @@ public final class RemotingClient implements AutoCloseable {
 
     private void connected(ClientLink link, Channel channel) {
         channel.closeFuture().addListener(closing -> links.remove(link.address(), link));
-        ChannelConnection connection = ChannelConnection.install(loops.nextConnectionId(), channel, context);
+        ChannelConnection connection = ChannelConnection.install(loops.nextConnectionId(), channel, context, null);
         if (!link.connected(connection)) {
             LOG.debug("{} was closed while it was being made", connection);
             connection.close();

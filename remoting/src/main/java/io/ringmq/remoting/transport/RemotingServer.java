@@ -13,9 +13,7 @@ import io.ringmq.remoting.protocol.ConnectionFailedException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +36,8 @@ public final class RemotingServer implements AutoCloseable {
     private final ConnectionContext context;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final AtomicInteger connectionCount = new AtomicInteger();
-    private final AtomicLong failedHandshakes = new AtomicLong();
-    private final AtomicBoolean refusing = new AtomicBoolean();
+    private final ThrottledLog refusals;
+    private final @Nullable ConnectionQuotas quotas;
     private final List<Channel> listening = new ArrayList<>();
 
     /** Makes a server that is not listening yet. The event loops stay the caller's to close, after the server. */
@@ -54,13 +52,36 @@ public final class RemotingServer implements AutoCloseable {
             ConnectionListener listener,
             EventLoops loops,
             @Nullable ServerTls tls) {
+        this(options, handlers, listener, loops, tls, null);
+    }
+
+    /** @param gate null for a server that serves everybody */
+    public RemotingServer(
+            ServerOptions options,
+            HandlerTable handlers,
+            ConnectionListener listener,
+            EventLoops loops,
+            @Nullable ServerTls tls,
+            @Nullable Gate gate) {
         this.tls = tls;
         this.options = options;
         this.loops = loops;
         dispatcher = new Dispatcher(
-                handlers, "remoting-server-worker", options.workerThreads(), options.workerQueueCapacity());
+                handlers,
+                "remoting-server-worker",
+                options.workerThreads(),
+                options.workerQueueCapacity(),
+                gate,
+                loops.throttled(LOG));
         context = new ConnectionContext(
-                ConnectionLimits.of(options), new InFlightBytes(options.maxInFlightBytes()), dispatcher, listener);
+                ConnectionLimits.of(options),
+                new InFlightBytes(options.maxInFlightBytes()),
+                dispatcher,
+                listener,
+                loops.throttled(LOG));
+        refusals = loops.throttled(LOG);
+        Gate.Limits limits = gate == null ? null : gate.limits();
+        quotas = gate == null || limits == null ? null : new ConnectionQuotas(gate, limits);
     }
 
     /**
@@ -123,25 +144,19 @@ public final class RemotingServer implements AutoCloseable {
         int count = connectionCount.incrementAndGet();
         channel.closeFuture().addListener(closed -> connectionCount.decrementAndGet());
         if (count > options.maxConnections()) {
-            refuse(channel);
+            refusals.warn("Refusing " + channel.remoteAddress() + ": " + options.maxConnections()
+                    + " connections are open already");
+            channel.close();
             return;
         }
-        refusing.set(false);
+        ConnectionQuotas.Anonymous anonymous = quotas == null ? null : quotas.open(channel);
+        if (!channel.isOpen()) {
+            return;
+        }
         connections.add(channel);
         if (tls != null) {
-            channel.pipeline().addLast(new TlsDetector(tls, failedHandshakes));
+            channel.pipeline().addLast(new TlsDetector(tls, refusals));
         }
-        ChannelConnection.install(loops.nextConnectionId(), channel, context);
-    }
-
-    /** Says so once per overload: a flood of connections must not become a flood of log lines. */
-    private void refuse(Channel channel) {
-        if (refusing.compareAndSet(false, true)) {
-            LOG.warn(
-                    "Refusing {} and others: {} connections are open already",
-                    channel.remoteAddress(),
-                    options.maxConnections());
-        }
-        channel.close();
+        ChannelConnection.install(loops.nextConnectionId(), channel, context, anonymous);
     }
 }

@@ -1,5 +1,9 @@
 package io.ringmq.remoting.body;
 
+import io.ringmq.remoting.body.AccessBodies.AclBody;
+import io.ringmq.remoting.body.AccessBodies.EntryBody;
+import io.ringmq.remoting.body.AccessBodies.PolicyBody;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.body.BrokerBodies.RegisterBrokerBody;
 import io.ringmq.remoting.body.OffsetBodies.ClientOffsetsBody;
 import io.ringmq.remoting.body.OffsetBodies.ConsumerStatusBody;
@@ -54,6 +58,12 @@ class BodiesFuzzTest {
                 ConsumerStatusBody::encode));
         decoders.add(decoder(
                 new ResetOffsetListBody(Map.of(QUEUE, 7L)), ResetOffsetListBody::decode, ResetOffsetListBody::encode));
+        decoders.add(decoder(new UserBody("u", "secret", "Super", "enable"), UserBody::decode, user -> user.encode()));
+        EntryBody entry = new EntryBody("Topic:t", List.of("Pub"), List.of("::1"), "Allow");
+        decoders.add(decoder(
+                new AclBody("User:u", List.of(new PolicyBody("Custom", List.of(entry)))),
+                AclBody::decode,
+                acl -> acl.encode()));
         decoders.add(registration());
         DamagedInputs.check(getClass(), INPUTS, decoders);
     }

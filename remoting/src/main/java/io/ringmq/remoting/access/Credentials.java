@@ -1,0 +1,204 @@
+package io.ringmq.remoting.access;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.settings.TextFile;
+import io.ringmq.remoting.settings.WrittenValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name and a secret of a user, and the signature of RocketMQ's clients: HMAC-SHA1 over the values of all header fields
+ * in the order of their names, and the body, in Base64. It covers neither request code nor time, so only TLS keeps somebody
+ * who reads it from using it again. Thread-safe; {@link #toString} shows no secret.
+ */
+public final class Credentials {
+    static final String ACCESS_KEY = "AccessKey";
+    static final String SIGNATURE = "Signature";
+    static final String SECURITY_TOKEN = "SecurityToken";
+
+    private static final String ALGORITHM = "HmacSHA1";
+    private static final int SIGNATURE_CHARS = 28;
+
+    /** Java clients up to 4.9.3 leave this field out of their signature. */
+    private static final String UNIQUE_KEY_QUERY = "_UNIQUE_KEY_QUERY";
+
+    private static final int VERSION_4_9_3 = 399;
+    private static final Pattern LINE = Pattern.compile("\\h*+(accessKey|secretKey)\\h*+[:=：](.*)");
+
+    private final String accessKey;
+    private final String secretKey;
+
+    /** Only copied, which saves the search for a provider and the preparation of the key. */
+    private final Mac prototype;
+
+    private Credentials(String accessKey, String secretKey) {
+        this.accessKey = accessKey;
+        this.secretKey = secretKey;
+        this.prototype = newMac(secretKey);
+    }
+
+    /**
+     * The credentials of a user.
+     *
+     * @throws IllegalArgumentException if one of the two is empty
+     */
+    public static Credentials of(String accessKey, String secretKey) {
+        if (accessKey.isEmpty() || secretKey.isEmpty()) {
+            throw new IllegalArgumentException("accessKey and secretKey must not be empty");
+        }
+        return new Credentials(accessKey, secretKey);
+    }
+
+    /**
+     * Reads a file with the lines {@code accessKey: NAME} and {@code secretKey: SECRET}, as mqadmin's tools.yml has them.
+     * Nobody but its owner may read or write it.
+     *
+     * @throws IOException naming the file and what is wrong with it, but nothing that it holds
+     */
+    public static Credentials read(Path file) throws IOException {
+        String text = TextFile.readSecret(file, "credentials file");
+        return of(value(file, text, "accessKey"), value(file, text, "secretKey"));
+    }
+
+    private static String value(Path file, String text, String name) throws IOException {
+        List<String> values = text.lines()
+                .map(LINE::matcher)
+                .filter(line -> line.matches() && line.group(1).equals(name))
+                .map(line -> unquoted(line.group(2)))
+                .distinct()
+                .toList();
+        if (values.size() != 1 || values.get(0).isEmpty()) {
+            throw new IOException("credentials file " + file.toAbsolutePath().normalize() + " needs exactly one line '"
+                    + name + ": VALUE'; put the value in quotation marks if it has a '#' or begins with one of them");
+        }
+        return values.get(0);
+    }
+
+    /** Empty if it is not clear what is meant. */
+    private static String unquoted(String written) {
+        try {
+            return WrittenValue.free(written);
+        } catch (IllegalArgumentException e) {
+            return ""; // its message would show the secret
+        }
+    }
+
+    /** The name of the user. */
+    public String accessKey() {
+        return accessKey;
+    }
+
+    public String secretKey() {
+        return secretKey;
+    }
+
+    /** The user that a request claims to come from; null if it names none. */
+    public static @Nullable String claimedBy(Command request) {
+        String name = request.fields().get(ACCESS_KEY);
+        return name == null || name.isEmpty() ? null : name;
+    }
+
+    /** The request with name and signature. */
+    public Command sign(Command request) {
+        Command named = request.withField(ACCESS_KEY, accessKey);
+        return named.withField(SIGNATURE, signature(named));
+    }
+
+    /** Whether the request was signed with this secret. */
+    public boolean signed(Command request) {
+        String given = request.fields().get(SIGNATURE);
+        if (given == null || given.length() != SIGNATURE_CHARS) {
+            return false;
+        }
+        return same(signature(request), given)
+                || (request.version() <= VERSION_4_9_3
+                        && request.fields().containsKey(UNIQUE_KEY_QUERY)
+                        && signed(request.replacingFields(UNIQUE_KEY_QUERY::equals, Map.of())));
+    }
+
+    /**
+     * Whether the metadata of a call of RocketMQ's gRPC clients were signed by this user. They sign their time alone.
+     *
+     * @param authorization the entry {@code authorization}
+     * @param dateTime the entry {@code x-mq-date-time}; the caller sees to it that it is recent
+     */
+    public boolean signedGrpc(String authorization, String dateTime) {
+        String user = "";
+        String given = "";
+        for (String part : authorization.split("[ ,]")) {
+            String value = part.substring(part.indexOf('=') + 1);
+            if (part.startsWith("Credential=")) {
+                user = value.split("/", 2)[0];
+            } else if (part.startsWith("Signature=")) {
+                given = value.toLowerCase(Locale.ROOT);
+            }
+        }
+        return user.equals(accessKey) && same(HexFormat.of().formatHex(mac().doFinal(utf8(dateTime))), given);
+    }
+
+    /** Whether this is the secret; takes a time that tells nothing of it. */
+    public boolean hasSecret(String given) {
+        return same(secretKey, given);
+    }
+
+    private String signature(Command request) {
+        Map<String, String> fields = request.fields();
+        List<String> names = new ArrayList<>(fields.size());
+        fields.forEach((name, value) -> names.add(name));
+        names.sort(null);
+        StringBuilder values = new StringBuilder(256);
+        for (String name : names) {
+            if (!name.equals(SIGNATURE)) {
+                values.append(fields.get(name));
+            }
+        }
+        Mac mac = mac();
+        mac.update(utf8(values.toString()));
+        mac.update(request.body().duplicate());
+        return Base64.getEncoder().encodeToString(mac.doFinal());
+    }
+
+    private Mac mac() {
+        try {
+            return (Mac) prototype.clone();
+        } catch (CloneNotSupportedException e) {
+            return newMac(secretKey); // a provider other than the JDK's
+        }
+    }
+
+    private static Mac newMac(String secret) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(utf8(secret), ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+        }
+    }
+
+    private static boolean same(String expected, String given) {
+        return MessageDigest.isEqual(utf8(given), utf8(expected));
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public String toString() {
+        return "credentials of " + accessKey;
+    }
+}

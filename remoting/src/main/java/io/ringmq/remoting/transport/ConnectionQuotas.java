@@ -1,0 +1,124 @@
+package io.ringmq.remoting.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.concurrent.Future;
+import io.ringmq.remoting.transport.Gate.Limit;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Gate.Limits} of one server. Thread-safe.
+ *
+ * <p>Stock clients have no login: their first request may be a large message, and its signature covers all of it. So
+ * anonymous connections share a budget, and the oldest gives way. A client needs milliseconds, and gets past those who linger.
+ */
+final class ConnectionQuotas {
+    /** Reading stops early for an anonymous peer that leaves its answers unread. */
+    private static final WriteBufferWaterMark ANONYMOUS_WATER_MARK = new WriteBufferWaterMark(4 << 10, 8 << 10);
+
+    private final Gate gate;
+    private final Gate.Limits limits;
+    private final Map<InetAddress, Integer> byAddress = new HashMap<>();
+
+    /** Oldest first, as {@link #buffering}. */
+    private final Set<Anonymous> anonymous = new LinkedHashSet<>();
+
+    private final Set<Anonymous> buffering = new LinkedHashSet<>();
+    private long bufferedBytes;
+
+    ConnectionQuotas(Gate gate, Gate.Limits limits) {
+        this.gate = gate;
+        this.limits = limits;
+    }
+
+    /** Counts a new connection until it closes; null if it was one too many and is closed. */
+    synchronized @Nullable Anonymous open(Channel channel) {
+        Anonymous opened = new Anonymous(channel);
+        if (byAddress.getOrDefault(opened.address, 0) >= limits.connectionsPerAddress()) {
+            evict(opened, Limit.CONNECTIONS_PER_ADDRESS);
+            return null;
+        }
+        byAddress.merge(opened.address, 1, Integer::sum);
+        anonymous.add(opened);
+        if (anonymous.size() > limits.anonymousConnections()) {
+            evict(anonymous.iterator().next(), Limit.ANONYMOUS_CONNECTIONS);
+        }
+        channel.config().setWriteBufferWaterMark(ANONYMOUS_WATER_MARK);
+        channel.closeFuture().addListener(closed -> closed(opened));
+        if (limits.loginTimeoutMs() > 0) {
+            Future<?> deadline =
+                    channel.eventLoop().schedule(() -> expire(opened), limits.loginTimeoutMs(), TimeUnit.MILLISECONDS);
+            channel.closeFuture().addListener(closed -> deadline.cancel(false));
+        }
+        return opened;
+    }
+
+    private synchronized void closed(Anonymous connection) {
+        byAddress.computeIfPresent(connection.address, (address, count) -> count == 1 ? null : count - 1);
+        forget(connection);
+    }
+
+    private synchronized void expire(Anonymous connection) {
+        if (anonymous.contains(connection)) {
+            evict(connection, Limit.LOGIN_TIMEOUT);
+        }
+    }
+
+    private synchronized void count(Anonymous connection, int bytes) {
+        if (!anonymous.contains(connection)) {
+            return;
+        }
+        bufferedBytes += bytes - connection.bytes;
+        connection.bytes = bytes;
+        if (bytes == 0) {
+            buffering.remove(connection);
+        } else {
+            buffering.add(connection);
+        }
+        while (bufferedBytes > limits.anonymousBytes()) {
+            evict(buffering.iterator().next(), Limit.ANONYMOUS_BYTES);
+        }
+    }
+
+    private synchronized void forget(Anonymous connection) {
+        bufferedBytes -= connection.bytes;
+        connection.bytes = 0;
+        buffering.remove(connection);
+        anonymous.remove(connection);
+    }
+
+    private void evict(Anonymous connection, Limit limit) {
+        forget(connection);
+        gate.exceeded(limit, connection.address);
+        connection.channel.close();
+    }
+
+    /** A connection that has made no authenticated request so far. */
+    final class Anonymous {
+        private final Channel channel;
+        private final InetAddress address;
+        private int bytes;
+
+        private Anonymous(Channel channel) {
+            this.channel = channel;
+            this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        }
+
+        /** Says how much memory its incomplete frame takes now. */
+        void buffers(int capacityBytes) {
+            count(this, capacityBytes);
+        }
+
+        void authenticated() {
+            forget(this);
+            channel.config().setWriteBufferWaterMark(ConnectionLimits.WATER_MARK);
+        }
+    }
+}

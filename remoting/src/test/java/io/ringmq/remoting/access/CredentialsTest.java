@@ -1,0 +1,89 @@
+package io.ringmq.remoting.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.Language;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CredentialsTest {
+    private static final Credentials USER = Credentials.of("accessKey01", "secretKey01");
+    private static final Command REQUEST = Command.request(310, Map.of("a", "PG", "b", "TopicTest", "e", "0"))
+            .withBody("hello".getBytes(StandardCharsets.UTF_8));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void signsAsTheStockClient() {
+        Command signed = USER.sign(REQUEST);
+        assertEquals("hpO25bNwp0TgjGczFtwNzcwNmio=", signed.fields().get("Signature"));
+        assertTrue(USER.signed(USER.sign(signed)));
+        assertFalse(USER.signed(signed.withField("b", "other")));
+        assertFalse(USER.signed(signed.withBody(new byte[5])));
+        assertFalse(USER.signed(REQUEST));
+    }
+
+    @Test
+    void onlyOldClientsLeaveAFieldUnsigned() {
+        Command query = USER.sign(REQUEST).withField("_UNIQUE_KEY_QUERY", "true");
+        assertFalse(USER.signed(query));
+        assertTrue(USER.signed(
+                new Command(12, Language.JAVA, 399, 0, 0, null, query.fields(), query.body(), query.encoding())));
+    }
+
+    @Test
+    void checksTheFormOfGrpcClients() {
+        String authorization =
+                "MQv2-HMAC-SHA1 Credential=accessKey01/region/Rocketmq, SignedHeaders=x-mq-date-time, Signature=0561C9168430CF2423EAED0C83D502BF0D2F47DA";
+        assertTrue(USER.signedGrpc(authorization, "20261225T093000Z"));
+        assertFalse(USER.signedGrpc(authorization, "20261225T093001Z"));
+        assertFalse(USER.signedGrpc(authorization.replace("accessKey01", "other"), "20261225T093000Z"));
+        assertFalse(USER.signedGrpc("Credential= Signature=", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "accessKey: a\nsecretKey: s#1:=\\x",
+                "\uFEFF---\r\n# secretKey: old\r\n secretKey = 's#1:=\\x' # new\r\naccessKey:\t\"a\"\r\n"
+            })
+    void readsAFileAsPeopleWriteIt(String text) throws IOException {
+        Credentials read = Credentials.read(file(text, "rw-------"));
+        assertEquals(List.of("a", "s#1:=\\x"), List.of(read.accessKey(), read.secretKey()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"hush", "accessKey: a\nsecretKey: 'hush", "accessKey: a\nsecretKey: hush\nsecretKey: hush2"})
+    void aComplaintShowsNoSecret(String text) {
+        IOException refusal = assertThrows(IOException.class, () -> Credentials.read(file(text, "rw-------")));
+        assertFalse(refusal.toString().contains("hush"));
+    }
+
+    @Test
+    void aFileThatOthersMayReadIsRefused() {
+        assertTrue(
+                assertThrows(IOException.class, () -> Credentials.read(file("accessKey: a\nsecretKey: b", "rw-r--r--")))
+                        .toString()
+                        .contains("chmod 600"));
+    }
+
+    private Path file(String text, String mode) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve("tools.yml"), text), PosixFilePermissions.fromString(mode));
+    }
+}

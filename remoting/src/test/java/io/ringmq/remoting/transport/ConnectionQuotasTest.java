@@ -1,0 +1,121 @@
+package io.ringmq.remoting.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.transport.Gate.Limit;
+import io.ringmq.remoting.transport.Gate.Limits;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ConnectionQuotasTest {
+    private static final int PATIENCE_MS = 20_000;
+
+    private final EventLoops loops = new EventLoops("test", 1);
+    private final RemotingClient client = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops);
+    private final BlockingQueue<Limit> exceeded = new LinkedBlockingQueue<>();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private int port;
+
+    /** Takes any request for a login. */
+    private record Lenient(Limits limits, BlockingQueue<Limit> told) implements Gate {
+        @Override
+        public void check(Command request, Admission admission) {
+            admission.authenticated();
+            admission.admit(
+                    request, answer -> answer.withRemark(admission.connection().id()));
+        }
+
+        @Override
+        public void exceeded(Limit limit, InetAddress client) {
+            told.add(limit);
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        client.close();
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+        loops.close();
+    }
+
+    @Test
+    void aSilentConnectionEndsAndAnAuthenticatedOneStays() throws IOException {
+        serve(new Limits(10, 10, 1 << 20, 2_000));
+        String known = ask(0);
+        assertClosed(connect(), Limit.LOGIN_TIMEOUT);
+        assertEquals(known, ask(4 << 20));
+    }
+
+    @Test
+    void idleStrangersGiveWayToAClient() throws IOException {
+        serve(new Limits(10, 2, 1 << 20, 0));
+        Socket oldest = connect();
+        connect();
+        ask(0);
+        assertClosed(oldest, Limit.ANONYMOUS_CONNECTIONS);
+    }
+
+    @Test
+    void anIncompleteFrameGivesWayToALargeFirstRequest() throws IOException {
+        serve(new Limits(10, 10, (4 << 20) + 10, 0));
+        Socket stranger = connect();
+        stranger.getOutputStream()
+                .write(ByteBuffer.allocate(1_000).putInt(8 << 20).array());
+        ask(3 << 20);
+        assertClosed(stranger, Limit.ANONYMOUS_BYTES);
+    }
+
+    @Test
+    void anAddressHasItsShare() throws IOException {
+        serve(new Limits(1, 10, 1 << 20, 0));
+        Socket first = connect();
+        assertClosed(connect(), Limit.CONNECTIONS_PER_ADDRESS);
+        first.shutdownOutput();
+        assertEquals(-1, first.getInputStream().read());
+        ask(0);
+    }
+
+    private void serve(Limits limits) {
+        RemotingServer server = new RemotingServer(
+                ServerOptions.defaults("127.0.0.1", 0),
+                HandlerTable.EMPTY,
+                ConnectionListener.NONE,
+                loops,
+                null,
+                new Lenient(limits, exceeded));
+        opened.add(server);
+        port = server.start();
+    }
+
+    /** Returns the server's name for the connection. */
+    private String ask(int bodyBytes) {
+        return String.valueOf(client.invoke(
+                        "127.0.0.1:" + port, Command.request(1, Map.of()).withBody(new byte[bodyBytes]), PATIENCE_MS)
+                .join()
+                .remark());
+    }
+
+    private Socket connect() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(PATIENCE_MS);
+        opened.add(socket);
+        return socket;
+    }
+
+    private void assertClosed(Socket socket, Limit limit) throws IOException {
+        assertEquals(-1, socket.getInputStream().read());
+        assertEquals(List.of(limit), List.copyOf(exceeded));
+    }
+}
