@@ -4,6 +4,7 @@ import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
+import io.ringmq.remoting.transport.ThrottledLog;
 import java.time.Clock;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,11 +28,13 @@ public final class AdminGuard {
 
     private final AdminKey key;
     private final Clock clock;
+    private final ThrottledLog refusals;
     private final Map<String, Long> seen = new LinkedHashMap<>();
 
     public AdminGuard(AdminKey key, Clock clock) {
         this.key = key;
         this.clock = clock;
+        this.refusals = new ThrottledLog(LOG, clock::millis);
     }
 
     /** Serves whatever needs a signature on a node that has no key to check it with. */
@@ -48,11 +51,8 @@ public final class AdminGuard {
             if (refusal == null) {
                 handler.handle(request, responder);
             } else {
-                LOG.warn(
-                        "refused admin request code {} of {}: {}",
-                        request.code(),
-                        responder.connection().remoteAddress(),
-                        refusal.remark());
+                refusals.warn("refused admin request code " + request.code() + " of "
+                        + responder.connection().remoteAddress() + ": " + refusal.remark());
                 responder.reply(refusal);
             }
         };

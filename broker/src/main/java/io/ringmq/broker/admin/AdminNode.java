@@ -21,6 +21,14 @@ public interface AdminNode {
     /** What reading the logs for damage has found; does not wait for a disk. */
     Scrubber.Findings scrubbed();
 
+    /** What the settings leave open to other machines, and how to close it; null if nothing. */
+    @Nullable
+    String securityWarning();
+
+    /** When the node's certificate is valid no more; null without one. */
+    @Nullable
+    Instant certificateExpires();
+
     boolean isInMaintenance();
 
     /**

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param storage durability and disk
  * @param raft elections and batching
  * @param service what clients may do
- * @param adminKeyFile holds the secret of operators; empty if the node takes no admin requests
+ * @param security who gets in
  */
 public record BrokerConfig(
         NodeSettings node,
@@ -28,7 +28,12 @@ public record BrokerConfig(
         StorageSettings storage,
         RaftSettings raft,
         ServiceSettings service,
-        Optional<Path> adminKeyFile) {
+        SecuritySettings security) {
+
+    /** Holds the secret of operators; empty if the node takes no admin requests. */
+    public Optional<Path> adminKeyFile() {
+        return Optional.ofNullable(security.access().adminKeyFile());
+    }
 
     /**
      * Whose data a directory holds.
@@ -83,7 +88,7 @@ public record BrokerConfig(
                 storage,
                 RaftSettings.of(values),
                 ServiceSettings.of(values),
-                values.get(Keys.ADMIN_KEY_FILE));
+                SecuritySettings.of(values));
     }
 
     /** The tables of all keys in Markdown, the body of docs/configuration.md. */

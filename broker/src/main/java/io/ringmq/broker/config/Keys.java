@@ -346,6 +346,7 @@ final class Keys {
                     MAX_LONG_POLLS),
             new KeyGroup(
                     "TLS", TLS_MODE, TLS_CERTIFICATE, TLS_KEY, TLS_TRUSTED, TLS_CLIENT_CERTIFICATES, TLS_BETWEEN_NODES),
+            SecuritySettings.KEYS,
             new KeyGroup(
                     "Topics, groups and messages",
                     MAX_MESSAGE_BYTES,

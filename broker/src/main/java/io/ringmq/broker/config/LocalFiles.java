@@ -35,7 +35,12 @@ record LocalFiles(Path base, Function<Path, Optional<BrokerConfig.Owner>> owners
             claimedName(lines, directory).ifPresent(name -> values.put(Keys.CLUSTER_NAME, name));
         }
         adminKey(lines).ifPresent(key -> values.put(Keys.ADMIN_KEY_FILE, Optional.of(key)));
-        for (Key<Optional<Path>> key : List.of(Keys.TLS_CERTIFICATE, Keys.TLS_KEY, Keys.TLS_TRUSTED)) {
+        for (Key<Optional<Path>> key : List.of(
+                Keys.TLS_CERTIFICATE,
+                Keys.TLS_KEY,
+                Keys.TLS_TRUSTED,
+                SecuritySettings.SUPER_USER_FILE,
+                SecuritySettings.SECOND_ADMIN_KEY_FILE)) {
             Line line = line(lines, key);
             Path file = line == null ? null : path(line);
             if (line != null && file != null && key.parser().apply(line.text()).isPresent()) {

@@ -1,8 +1,7 @@
 package io.ringmq.broker.config;
 
+import io.ringmq.remoting.access.AddressRange;
 import io.ringmq.remoting.transport.TlsSettings;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +56,7 @@ public record NetworkSettings(
     /** Where clients reach the node, as far as the other settings tell. */
     private static String reachable(String bind, Member self) {
         if (isWildcard(bind)) {
-            if (!isWildcard(self.host()) && !isOnLoopback(self.host())) {
+            if (!isWildcard(self.host()) && !AddressRange.isLoopback(self.host())) {
                 return self.host();
             }
             LOG.warn(
@@ -66,7 +65,7 @@ public record NetworkSettings(
                     LOOPBACK);
             return LOOPBACK;
         }
-        return isOnLoopback(bind) ? LOOPBACK : bind;
+        return AddressRange.isLoopback(bind) ? LOOPBACK : bind;
     }
 
     /** Why the other nodes could not reach this one; empty if they can. */
@@ -78,7 +77,7 @@ public record NetworkSettings(
             return Optional.of("members has " + self.nodeId() + " at " + self.host()
                     + ", where no other node finds it; write the address of its machine");
         }
-        boolean isForgotten = !values.isGiven(Keys.BIND_ADDRESS) && !isOnLoopback(self.host());
+        boolean isForgotten = !values.isGiven(Keys.BIND_ADDRESS) && !AddressRange.isLoopback(self.host());
         return isForgotten
                 ? Optional.of("bindAddress is missing: members has this node at " + self.host()
                         + ", but it would listen on " + LOOPBACK
@@ -88,13 +87,5 @@ public record NetworkSettings(
 
     private static boolean isWildcard(String host) {
         return Set.of("0.0.0.0", "::", "[::]", "*").contains(host);
-    }
-
-    private static boolean isOnLoopback(String host) {
-        try {
-            return InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false; // it is no name of this machine's own
-        }
     }
 }

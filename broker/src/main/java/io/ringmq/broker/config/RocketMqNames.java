@@ -8,6 +8,7 @@ final class RocketMqNames {
     private static final String LEAVE_OUT = "leave it out: ";
     private static final String ONE_DIRECTORY = LEAVE_OUT + "everything is below `dataDir`";
     private static final String ELECTED = LEAVE_OUT + "the nodes of a ring elect their leader";
+    private static final String ACCESS = "`accessControl=enforcing`";
     private static final String MEMBERS = "the addresses in `members`";
 
     /**
@@ -28,6 +29,11 @@ final class RocketMqNames {
             same("tls.server.certPath", Keys.TLS_CERTIFICATE),
             same("tls.server.keyPath", Keys.TLS_KEY),
             same("tls.server.trustCertPath", Keys.TLS_TRUSTED),
+            other("aclEnable", ACCESS),
+            other("authenticationEnabled", ACCESS),
+            other("authorizationEnabled", ACCESS),
+            other("initAuthenticationUser", "`superUserFile`"),
+            other("innerClientAuthenticationCredentials", "`adminKeyFile`"),
             other("brokerName", "the name in `rings`, as in `rings=broker-a:10911`"),
             other("listenPort", "the port in `rings`, as in `rings=broker-a:10911`"),
             other("brokerId", ELECTED + "; `nodeId` names a node"),

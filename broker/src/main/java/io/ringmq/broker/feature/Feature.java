@@ -20,6 +20,9 @@ public interface Feature {
     /** A client is gone. */
     default void disconnected(Connection connection) {}
 
+    /** The ring is closed on this node. */
+    default void close() {}
+
     /** A feature that waits for messages. */
     interface Arrivals extends Feature {
         /** Messages can be read in a queue, up to an offset. Called on the thread that applies, so it only starts things. */

@@ -1,6 +1,9 @@
 package io.ringmq.broker.group;
 
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.remoting.access.Caller;
+import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.OffsetBodies.ClientOffsetsBody;
@@ -10,6 +13,7 @@ import io.ringmq.remoting.header.OffsetHeaders.GetConsumerStatusHeader;
 import io.ringmq.remoting.header.QueryHeaders.ConsumeMessageDirectlyHeader;
 import io.ringmq.remoting.message.MalformedMessageException;
 import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.CommandTimeoutException;
@@ -48,11 +52,13 @@ final class ConsumerCalls {
     private final String ringName;
     private final StoredMessages stored;
     private final ConsumerGroups groups;
+    private final TopicRights rights;
 
-    ConsumerCalls(String ringName, StoredMessages stored, ConsumerGroups groups) {
+    ConsumerCalls(String ringName, StoredMessages stored, ConsumerGroups groups, TopicRights rights) {
         this.ringName = ringName;
         this.stored = stored;
         this.groups = groups;
+        this.rights = rights;
     }
 
     /** GET_CONSUMER_RUNNING_INFO (307): what a consumer says of itself. */
@@ -68,9 +74,11 @@ final class ConsumerCalls {
      */
     void consume(Command request, Responder responder) {
         ConsumeMessageDirectlyHeader header = ConsumeMessageDirectlyHeader.parse(request);
+        ByteBuffer message = message(header.messageId());
+        rights.require(request, MessageLayout.topic(message, 0), Right.Action.SUB, Right.Action.GET);
         Command onward = Command.request(RequestCode.CONSUME_MESSAGE_DIRECTLY, request.fields())
                 .withField(ConsumeMessageDirectlyHeader.BROKER_NAME, ringName)
-                .withBody(message(header.messageId()));
+                .withBody(message);
         passOn(request, responder, header.consumerGroup(), header.clientId(), onward);
     }
 
@@ -150,7 +158,7 @@ final class ConsumerCalls {
     private void passOn(Command request, Responder responder, String group, @Nullable String clientId, Command onward) {
         Member member = member(group, clientId);
         member.connection()
-                .invoke(onward, TIMEOUT_MS)
+                .invoke(onward.replacingFields(Caller::isOwnField, Map.of()), TIMEOUT_MS)
                 .whenComplete((answer, failure) -> responder.reply(
                         answer == null
                                 ? failed(request, group, member, failure)

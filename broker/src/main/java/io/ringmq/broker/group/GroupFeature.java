@@ -5,6 +5,7 @@ import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.feature.RingRuntime;
 import io.ringmq.broker.feature.StrictBodies;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.OffsetCommits;
@@ -70,6 +71,7 @@ public final class GroupFeature implements Feature {
             Membership membership,
             OffsetCommits commits,
             FilterCompiler filters,
+            TopicRights rights,
             LeaderRelay relay,
             RingRuntime runtime) {
         this.view = view;
@@ -78,7 +80,7 @@ public final class GroupFeature implements Feature {
         this.creation = new GroupCreation(proposals, view, topics);
         this.commits = commits;
         this.filters = filters;
-        this.calls = new ConsumerCalls(ringName, stored, consumers);
+        this.calls = new ConsumerCalls(ringName, stored, consumers, rights);
         this.relay = relay;
         this.runtime = runtime;
     }

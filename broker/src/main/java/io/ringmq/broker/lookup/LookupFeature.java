@@ -2,6 +2,7 @@ package io.ringmq.broker.lookup;
 
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.Membership;
 import io.ringmq.broker.group.Subscription;
@@ -9,6 +10,7 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.RaftGroup;
+import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import io.ringmq.remoting.body.StatsBodies.QueueIndexBody;
 import io.ringmq.remoting.body.StatsBodies.QueueIndexBody.Entry;
@@ -50,6 +52,7 @@ public final class LookupFeature implements Feature {
     private final StoredMessages stored;
     private final Membership membership;
     private final InetSocketAddress ownAddress;
+    private final TopicRights rights;
 
     /** @param ownAddress resolved address that clients reach this replica by */
     public LookupFeature(
@@ -58,6 +61,7 @@ public final class LookupFeature implements Feature {
             RingView view,
             StoredMessages stored,
             Membership membership,
+            TopicRights rights,
             InetSocketAddress ownAddress) {
         this.group = group;
         this.proposals = proposals;
@@ -65,6 +69,7 @@ public final class LookupFeature implements Feature {
         this.stored = stored;
         this.membership = membership;
         this.ownAddress = ownAddress;
+        this.rights = rights;
     }
 
     @Override
@@ -82,6 +87,7 @@ public final class LookupFeature implements Feature {
             throw new CommandException(
                     ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + physicalOffset);
         }
+        rights.require(request, MessageLayout.topic(message, 0), Right.Action.SUB, Right.Action.GET);
         MessageLayout.stampStoreHost(message, 0, ownAddress);
         responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(message));
     }

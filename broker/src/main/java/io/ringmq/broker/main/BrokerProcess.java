@@ -1,5 +1,6 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.broker.access.NodeAccess;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.AdminNode;
 import io.ringmq.broker.config.BrokerConfig;
@@ -27,16 +28,16 @@ import io.ringmq.remoting.transport.ClientTls;
 import io.ringmq.remoting.transport.Connection;
 import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.EventLoops;
-import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RemotingClient;
 import io.ringmq.remoting.transport.ServerTls;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -113,15 +114,19 @@ public final class BrokerProcess implements AutoCloseable {
                 SCRUB_BYTES_PER_SECOND,
                 new Scrubber.Time(
                         Clock.systemUTC(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), timer, executor));
-        AdminAccess admin = admin(new ThisNode(Clock.systemUTC().instant(), space, maintenance, scrubber));
+        AdminAccess admin = admin(
+                data,
+                new ThisNode(
+                        Clock.systemUTC().instant(),
+                        space,
+                        maintenance,
+                        scrubber,
+                        NodeSecurity.warning(config),
+                        certificates));
+        NodeAccess access = access(admin);
         EventLoops loops =
                 closing.add(new EventLoops("client-io", config.network().ioThreads()));
-        RemotingClient remoting = closing.add(new RemotingClient(
-                ClientOptions.defaults(),
-                HandlerTable.EMPTY,
-                loops,
-                new NameserverConnections(),
-                certificates != null && raftTls.speaks() ? new ClientTls(certificates, true) : null));
+        RemotingClient remoting = client(loops, access, raftTls.speaks() ? certificates : null);
         Member self = config.node().self();
         RaftHost host = closing.add(RaftHost.start(RaftHostOptions.of(
                         new RaftPeer(self.host(), self.port()), config.network().bindAddress())
@@ -140,6 +145,26 @@ public final class BrokerProcess implements AutoCloseable {
         if (certificates != null) {
             reload(timer, executor, certificates);
         }
+    }
+
+    /** For nameservers and the client ports of other nodes. */
+    private RemotingClient client(EventLoops loops, NodeAccess access, @Nullable TlsFiles certificates) {
+        return closing.add(new RemotingClient(
+                ClientOptions.defaults(),
+                access.questions(),
+                loops,
+                new NameserverConnections(),
+                certificates == null ? null : new ClientTls(certificates, true),
+                access::sign));
+    }
+
+    private NodeAccess access(@Nullable AdminAccess admin) {
+        return new NodeAccess(
+                config.node().nodeId(),
+                admin == null ? null : admin.control(),
+                () -> rings.stream().flatMap(RingSlot::gate).toList(),
+                Clock.systemUTC(),
+                new Random());
     }
 
     private @Nullable TlsFiles certificates() throws IOException {
@@ -174,7 +199,8 @@ public final class BrokerProcess implements AutoCloseable {
                         port,
                         config.network().bindAddress(),
                         data.nameserver(),
-                        config.network().tls()),
+                        config.network().tls(),
+                        config.security().access()),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         try {
             LOG.info("a nameserver in this process listens on port {}", nameserver.start());
@@ -202,13 +228,14 @@ public final class BrokerProcess implements AutoCloseable {
         closing.add(scrubber).startAfter(wasDamaged ? SCRUB_AFTER_DAMAGE_MS : SCRUB_DELAY_MS);
     }
 
-    private @Nullable AdminAccess admin(AdminNode node) throws IOException {
-        Path file = config.adminKeyFile().orElse(null);
-        if (file == null) {
+    private @Nullable AdminAccess admin(DataDirectory data, AdminNode node) throws IOException {
+        Optional.ofNullable(node.securityWarning()).ifPresent(LOG::warn);
+        AdminKey key = config.security().access().readKey();
+        if (key == null) {
             LOG.info("no adminKeyFile is set: raft-admin can not be used with this node");
             return null;
         }
-        return new AdminAccess(AdminKey.read(file), node);
+        return new AdminAccess(key, node, NodeSecurity.open(config, key, data, closing));
     }
 
     /** Looks after disk space and failed rings; the timer drops the task when it is closed. */
@@ -237,8 +264,19 @@ public final class BrokerProcess implements AutoCloseable {
             @Nullable ServerTls tls) {}
 
     /** What operators see and change of this node. */
-    private record ThisNode(Instant startedAt, DiskSpace space, Maintenance maintenance, Scrubber scrubber)
+    private record ThisNode(
+            Instant startedAt,
+            DiskSpace space,
+            Maintenance maintenance,
+            Scrubber scrubber,
+            @Nullable String securityWarning,
+            @Nullable TlsFiles certificates)
             implements AdminNode {
+        @Override
+        public @Nullable Instant certificateExpires() {
+            return certificates == null ? null : certificates.expires();
+        }
+
         @Override
         public Scrubber.Findings scrubbed() {
             return scrubber.findings();

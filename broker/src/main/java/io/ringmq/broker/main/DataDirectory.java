@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *  dataDir/LOCK
  *  dataDir/IDENTITY       whose data these are
  *  dataDir/MAINTENANCE    if the node is in maintenance
+ *  dataDir/audit/         the audit log, with access control
  *  dataDir/namesrv/       what a nameserver in this process keeps
  *  dataDir/RING/raft/     log, its index and checkpoint, raft-meta
  *  dataDir/RING/state/    state store
@@ -129,6 +130,11 @@ final class DataDirectory implements AutoCloseable {
     /** Whether the node is in maintenance. */
     Maintenance maintenance(Clock clock) {
         return Maintenance.of(root, clock);
+    }
+
+    /** Directory of the audit log. */
+    Path audit() {
+        return root.resolve("audit");
     }
 
     /** Directory of a nameserver in this process. */

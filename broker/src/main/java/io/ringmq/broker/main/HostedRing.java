@@ -1,11 +1,13 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.retention.RetainedLog;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.raft.RaftStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,11 @@ final class HostedRing implements AutoCloseable {
     /** The ring's log, which is read once a day. */
     Scrubber.ScrubbedLog scrubbed() {
         return new Scrubber.ScrubbedLog(ring.group().name(), ring.group().log(), ring.group()::repair);
+    }
+
+    @Nullable
+    RingGate gate() {
+        return ring.gate();
     }
 
     void nameserverConnectionLost() {

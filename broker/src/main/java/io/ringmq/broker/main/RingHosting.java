@@ -91,7 +91,12 @@ final class RingHosting {
                     new StateFlushing(storage::flush, storage::unflushedBytes, services.timer(), executor);
             closing.add(flushing).every(config.storage().state().flushIntervalMs());
             RemotingServer server = closing.add(new RemotingServer(
-                    serverOptions(endpoint), ring.handlers(), ring.connectionListener(), loops, services.tls()));
+                    serverOptions(endpoint),
+                    ring.handlers(),
+                    ring.connectionListener(),
+                    loops,
+                    services.tls(),
+                    ring.gate()));
             server.start();
             VipPort.open(server, endpoint, config);
             ring.register();

@@ -1,5 +1,6 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.retention.RetainedLog;
 import io.ringmq.broker.scrub.Scrubber;
@@ -64,6 +65,11 @@ final class RingSlot implements AutoCloseable {
     /** The ring's log, which is read once a day; empty while the ring is closed. */
     Stream<Scrubber.ScrubbedLog> scrubbed() {
         return Stream.ofNullable(ring).map(HostedRing::scrubbed);
+    }
+
+    /** Empty without access control, and while the ring is closed. */
+    Stream<RingGate> gate() {
+        return Stream.ofNullable(ring).flatMap(open -> Stream.ofNullable(open.gate()));
     }
 
     /** Tells of the ring, unless it is closed for the moment. */

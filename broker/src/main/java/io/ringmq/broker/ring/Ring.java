@@ -1,5 +1,6 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.RingIdentity;
@@ -95,6 +96,11 @@ public final class Ring implements AutoCloseable {
     /** The handlers of the ring's port. */
     public HandlerTable handlers() {
         return handlers;
+    }
+
+    /** What requests pass before their handlers; null without access control. */
+    public @Nullable RingGate gate() {
+        return features.gate();
     }
 
     /** To be told of the connections of the ring's port. */
@@ -195,6 +201,7 @@ public final class Ring implements AutoCloseable {
     /** Leaves the Raft group, handing leadership over first. Blocks for a bounded time. */
     @Override
     public void close() {
+        features.all().forEach(Feature::close);
         group.close();
     }
 }

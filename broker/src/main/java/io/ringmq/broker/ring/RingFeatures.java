@@ -1,5 +1,8 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.access.AccessControl;
+import io.ringmq.broker.access.AccessFeature;
+import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.BrokerFeature;
 import io.ringmq.broker.admin.OperatorFeature;
@@ -9,6 +12,7 @@ import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.RingLeader;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupFeature;
 import io.ringmq.broker.group.Membership;
@@ -69,6 +73,8 @@ final class RingFeatures {
 
     private final TimerFeature timers;
     private final TransactionFeature transactions;
+    private final @Nullable RingGate gate;
+    private final TopicRights rights;
     private final List<Feature> all;
 
     RingFeatures(
@@ -102,10 +108,15 @@ final class RingFeatures {
                 runtime.timer(),
                 settings.offsets());
         traffic = Traffic.startingNow(runtime.clock(), runtime.steadyClock());
+        AccessControl control = admin == null ? null : admin.control();
+        AccessFeature access =
+                control == null ? null : new AccessFeature(identity, proposals, parts.users(), control, relay, runtime);
+        gate = access == null ? null : access.gate();
+        rights = gate == null ? TopicRights.ALL : gate;
         timers = makeTimers();
         transactions = makeTransactions();
         all = new ArrayList<>();
-        all.addAll(List.of(timers, transactions));
+        all.addAll(List.of(access == null ? AccessFeature.DISABLED : access, timers, transactions));
         addMessaging();
         addTools(routes, verification, admin);
     }
@@ -135,6 +146,7 @@ final class RingFeatures {
                 records,
                 new TransactionFeature.Producers(membership.producers(), nodes::others, runtime.peers()),
                 settings.transactions(),
+                rights,
                 relay,
                 runtime);
     }
@@ -169,6 +181,7 @@ final class RingFeatures {
                 transactions::half,
                 replies::noticing,
                 traffic,
+                rights,
                 relay,
                 runtime));
         all.add(new PopFeature(
@@ -204,7 +217,8 @@ final class RingFeatures {
                 relay,
                 runtime));
         all.add(new LockFeature(group, proposals, parts.locks(), commits, relay, runtime));
-        all.add(new GroupFeature(name, proposals, view, topics, stored, membership, commits, filters, relay, runtime));
+        all.add(new GroupFeature(
+                name, proposals, view, topics, stored, membership, commits, filters, rights, relay, runtime));
         all.add(new BrokerFeature(group, traffic, pulls::waiting, runtime));
     }
 
@@ -220,13 +234,18 @@ final class RingFeatures {
                 relay));
         all.add(new StatisticsFeature(
                 identity, view, traffic, new AfterCommits(commits, runtime.executor())::of, runtime.clock(), relay));
-        all.add(new LookupFeature(group, proposals, view, stored, membership, identity.address()));
+        all.add(new LookupFeature(group, proposals, view, stored, membership, rights, identity.address()));
         all.add(new OperatorFeature(identity, group, proposals, verification, leader, relay, runtime, admin));
     }
 
     /** Every feature, each once. */
     List<Feature> all() {
         return all;
+    }
+
+    @Nullable
+    RingGate gate() {
+        return gate;
     }
 
     TimerFeature timers() {

@@ -1,5 +1,6 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.access.Users;
 import io.ringmq.broker.lock.QueueLocks;
 import io.ringmq.broker.pop.Pops;
 import io.ringmq.broker.send.Producers;
@@ -26,7 +27,8 @@ public record RingParts(
         Timers timers,
         Transactions transactions,
         QueueLocks locks,
-        VerifyMarks marks) {
+        VerifyMarks marks,
+        Users users) {
 
     /**
      * Loads the state as of {@link StateStore#appliedIndex()}.
@@ -40,9 +42,24 @@ public record RingParts(
         Transactions transactions = Transactions.load(store, shared);
         QueueLocks locks = QueueLocks.load(store, shared);
         VerifyMarks marks = new VerifyMarks();
+        Users users = Users.load(store);
         List<StatePart> features = List.of(
-                SentMessages.load(store, shared), Producers.load(store), pops, timers, transactions, locks, marks);
+                SentMessages.load(store, shared),
+                Producers.load(store),
+                pops,
+                timers,
+                transactions,
+                locks,
+                marks,
+                users);
         return new RingParts(
-                new RingState(store, shared, features, listener), shared, pops, timers, transactions, locks, marks);
+                new RingState(store, shared, features, listener),
+                shared,
+                pops,
+                timers,
+                transactions,
+                locks,
+                marks,
+                users);
     }
 }

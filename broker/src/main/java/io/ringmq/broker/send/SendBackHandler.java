@@ -1,12 +1,14 @@
 package io.ringmq.broker.send;
 
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RetryPolicy;
 import io.ringmq.broker.topic.TopicSource;
+import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageLayout;
@@ -40,18 +42,21 @@ public final class SendBackHandler implements RequestHandler {
     private final StoredMessages stored;
     private final MessageRecords records;
     private final RandomGenerator random;
+    private final TopicRights rights;
 
     public SendBackHandler(
             Proposals proposals,
             TopicSource topics,
             StoredMessages stored,
             MessageRecords records,
-            RandomGenerator random) {
+            RandomGenerator random,
+            TopicRights rights) {
         this.proposals = proposals;
         this.topics = topics;
         this.stored = stored;
         this.records = records;
         this.random = random;
+        this.rights = rights;
     }
 
     @Override
@@ -63,6 +68,7 @@ public final class SendBackHandler implements RequestHandler {
             return;
         }
         WireMessage original = original(header.physicalOffset());
+        rights.require(request, original.topic(), Right.Action.SUB);
         boolean dead = isDead(header, group, original);
         TopicSource.Found topic = dead
                 ? topics.internal(TopicNames.deadLetter(group.name()), 1)

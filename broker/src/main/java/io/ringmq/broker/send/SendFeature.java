@@ -5,6 +5,7 @@ import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
@@ -73,6 +74,7 @@ public final class SendFeature implements Feature {
             Function<WireMessage, ProposedRecord> half,
             UnaryOperator<RequestHandler> noticing,
             Traffic traffic,
+            TopicRights rights,
             LeaderRelay relay,
             RingRuntime runtime) {
         this.ringName = identity.ringName();
@@ -90,7 +92,7 @@ public final class SendFeature implements Feature {
         this.traffic = traffic;
         this.relay = relay;
         this.idPrefix = MessageIds.prefix(records.storeHost());
-        this.back = new SendBackHandler(proposals, topics, stored, records, runtime.random());
+        this.back = new SendBackHandler(proposals, topics, stored, records, runtime.random(), rights);
         this.openProducer = new OpenProducerHandler(proposals, runtime.clock(), runtime.random());
     }
 

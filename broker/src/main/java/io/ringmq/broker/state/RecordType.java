@@ -86,6 +86,11 @@ public final class RecordType {
     /** A message that applies only if it is no retry of a send that was stored; its unique id tells, see {@link Appends}. */
     public static final byte MESSAGE_ONCE = 53;
 
+    /** A user with its policies; see {@code UserCommand} for both of these. */
+    public static final byte PUT_USER = 60;
+
+    public static final byte DELETE_USER = 61;
+
     /** Where the message begins in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
  *  META         nextTopicId | topicVersion                                 number 8
  *               leaderAddress                                              payload of LEADER_ADDRESS
  *               formerConsumers/ topic                                     see FormerConsumers
+ *               user/ name                                                 see Users
  *               locks                                                      term 8, uptime 8, first uptime of the term 8,
  *                                                                          last epoch 8
  *  TOPICS       name (UTF-8)                                               version 1, topic id 4, topic as in PUT_TOPIC

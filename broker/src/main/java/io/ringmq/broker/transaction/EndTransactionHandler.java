@@ -1,10 +1,12 @@
 package io.ringmq.broker.transaction;
 
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.transaction.TransactionCommand.Fate;
+import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.TransactionHeaders.EndTransactionHeader;
 import io.ringmq.remoting.message.SysFlags;
@@ -41,12 +43,15 @@ final class EndTransactionHandler implements RequestHandler {
     private final RingView view;
     private final Transactions transactions;
     private final TransactionEnds ends;
+    private final TopicRights rights;
 
-    EndTransactionHandler(Proposals proposals, RingView view, Transactions transactions, TransactionEnds ends) {
+    EndTransactionHandler(
+            Proposals proposals, RingView view, Transactions transactions, TransactionEnds ends, TopicRights rights) {
         this.proposals = proposals;
         this.view = view;
         this.transactions = transactions;
         this.ends = ends;
+        this.rights = rights;
     }
 
     @Override
@@ -59,6 +64,7 @@ final class EndTransactionHandler implements RequestHandler {
             responder.reply(afterTheEnd(request, header, fate));
             return;
         }
+        rights.require(request, half.topic(), Right.Action.PUB);
         requireSame(half, header);
         if (fate == null) {
             responder.reply(request.reply(ResponseCode.SUCCESS, "pending; its producers are asked about it"));

@@ -1,6 +1,8 @@
 package io.ringmq.broker.transaction;
 
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.group.Member;
+import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.header.TransactionHeaders.CheckTransactionStateHeader;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageLayout;
@@ -13,6 +15,7 @@ import io.ringmq.remoting.transport.Responder;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +49,13 @@ final class ProducerQuestions implements RequestHandler {
     private final TransactionFeature.Producers producers;
     private final InetSocketAddress storeHost;
     private final AtomicLong passedOnBytes = new AtomicLong();
+    private final TopicRights rights;
 
     /** @param storeHost address in the ids of messages stored here */
-    ProducerQuestions(TransactionFeature.Producers producers, InetSocketAddress storeHost) {
+    ProducerQuestions(TransactionFeature.Producers producers, InetSocketAddress storeHost, TopicRights rights) {
         this.producers = producers;
         this.storeHost = storeHost;
+        this.rights = rights;
     }
 
     /**
@@ -100,7 +105,7 @@ final class ProducerQuestions implements RequestHandler {
     }
 
     private boolean askHere(String group, int checks, CheckTransactionStateHeader header, ByteBuffer message) {
-        Member member = choose(group, checks);
+        Member member = choose(group, checks, Objects.requireNonNullElse(header.topic(), Right.EVERY));
         if (member == null) {
             return false;
         }
@@ -109,11 +114,12 @@ final class ProducerQuestions implements RequestHandler {
         return true;
     }
 
-    private @Nullable Member choose(String groupName, int checks) {
+    /** Anybody can name a producer group, and the question carries the message. */
+    private @Nullable Member choose(String groupName, int checks, String topic) {
         List<Member> group = List.copyOf(producers.here().members(groupName).values());
         for (int i = 0; i < group.size(); i++) {
             Member member = group.get(Math.floorMod(checks + i, group.size()));
-            if (member.connection().isOpen()) {
+            if (member.connection().isOpen() && rights.mayPublish(member.connection(), topic)) {
                 return member;
             }
         }

@@ -6,6 +6,7 @@ import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Peers;
 import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.group.MemberTable;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
@@ -49,10 +50,11 @@ public final class TransactionFeature implements Feature {
             MessageRecords records,
             Producers producers,
             TransactionSettings settings,
+            TopicRights rights,
             LeaderRelay relay,
             RingRuntime runtime) {
         halves = new HalfMessages(records, transactions, settings);
-        questions = new ProducerQuestions(producers, records.storeHost());
+        questions = new ProducerQuestions(producers, records.storeHost(), rights);
         TransactionEnds ends = new TransactionEnds(records, topics);
         checks = new DeadlineScheduler(
                 "transactions",
@@ -70,7 +72,7 @@ public final class TransactionFeature implements Feature {
             }
         });
         end = new LateEnds(
-                relay.relaying(new EndTransactionHandler(proposals, view, transactions, ends), PATIENCE_MS),
+                relay.relaying(new EndTransactionHandler(proposals, view, transactions, ends, rights), PATIENCE_MS),
                 new DeadlineScheduler.Time(runtime.steadyClock(), runtime.timer(), runtime.executor()));
         resume =
                 relay.relaying(proposals.storing(new ResumeCheckHandler(proposals, view, stored, halves)), PATIENCE_MS);

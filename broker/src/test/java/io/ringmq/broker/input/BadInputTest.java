@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.access.SecuredRing;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.protocol.Command;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BadInputTest {
     private static final int ABSURD_LENGTH = 100_000;
 
-    private final TestRing ring = new TestRing();
+    private final TestRing ring = new SecuredRing().ring();
 
     @BeforeAll
     void makeTopic() {
@@ -48,7 +49,7 @@ class BadInputTest {
     }
 
     static Stream<BadInputRow> rows() {
-        return BadInputRows.all().stream();
+        return Stream.concat(BadInputRows.all().stream(), AccessRows.all());
     }
 
     @Test

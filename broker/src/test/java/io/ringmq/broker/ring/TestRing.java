@@ -1,5 +1,6 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.access.AccessControl;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.feature.Peers;
@@ -37,6 +38,7 @@ import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.Responder;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CommitLogOptions;
 import io.ringmq.store.disk.MemoryDisk;
@@ -93,10 +95,26 @@ public final class TestRing implements AutoCloseable {
     }
 
     public TestRing(AutoCreation autoCreation) {
-        this(autoCreation, DelayLevels.standard(), new ManualTimer(1_700_000_000_000L), new MemoryDisk());
+        this(autoCreation, null);
     }
 
-    private TestRing(AutoCreation autoCreation, DelayLevels delayLevels, ManualTimer timer, MemoryDisk files) {
+    /** A ring with users. Requests pass its gate only if a test gives them to it. */
+    public TestRing(AutoCreation autoCreation, @Nullable AccessControl control) {
+        this(autoCreation, DelayLevels.standard(), new ManualTimer(1_700_000_000_000L), new MemoryDisk(), control);
+    }
+
+    /** Closes the ring and opens it with other access control. Its state is made anew from the log. */
+    public TestRing restartedWith(AccessControl control) {
+        close();
+        return new TestRing(new AutoCreation(true, 8, true), DelayLevels.standard(), timer, files, control);
+    }
+
+    private TestRing(
+            AutoCreation autoCreation,
+            DelayLevels delayLevels,
+            ManualTimer timer,
+            MemoryDisk files,
+            @Nullable AccessControl control) {
         this.timer = timer;
         this.files = files;
         RingIdentity identity = new RingIdentity("DefaultCluster", "ring-0", "n0", ADDRESS);
@@ -124,7 +142,7 @@ public final class TestRing implements AutoCloseable {
         ring = Ring.open(
                 settings,
                 runtime,
-                new AdminAccess(ADMIN_KEY, node),
+                new AdminAccess(ADMIN_KEY, node, control),
                 new MemoryStateStore(),
                 applier -> new SoloRaftGroup("ring-0", openLog(), applier));
         group = (SoloRaftGroup) ring.group();
@@ -133,7 +151,7 @@ public final class TestRing implements AutoCloseable {
     /** Closes the ring and opens it with other delay levels. Its state is made anew from the log. */
     public TestRing restarted(String delayLevels) {
         close();
-        return new TestRing(new AutoCreation(true, 8, true), DelayLevels.parse(delayLevels), timer, files);
+        return new TestRing(new AutoCreation(true, 8, true), DelayLevels.parse(delayLevels), timer, files, null);
     }
 
     public RaftGroup group() {
@@ -186,8 +204,13 @@ public final class TestRing implements AutoCloseable {
 
     /** Handles a request as the transport does. */
     public Reply handle(Command request, FakeConnection from) {
-        HandlerTable.Entry entry = Objects.requireNonNull(ring.handlers().find(request.code()));
         Reply reply = new Reply(from);
+        handle(request, reply);
+        return reply;
+    }
+
+    public void handle(Command request, Responder reply) {
+        HandlerTable.Entry entry = Objects.requireNonNull(ring.handlers().find(request.code()));
         worker.execute(() -> {
             try {
                 entry.handler().handle(request, reply);
@@ -197,7 +220,6 @@ public final class TestRing implements AutoCloseable {
                 reply.reply(request.reply(ResponseCode.INVALID_PARAMETER, e.getMessage()));
             }
         });
-        return reply;
     }
 
     public Reply handle(int code, Header header) {

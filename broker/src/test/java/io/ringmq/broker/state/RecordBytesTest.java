@@ -2,6 +2,7 @@ package io.ringmq.broker.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ringmq.broker.access.SecuredRing;
 import io.ringmq.broker.lock.LeaderTime;
 import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.pop.GroupQueue;
@@ -191,8 +192,18 @@ class RecordBytesTest {
                 new Sample(RecordType.MESSAGE_ONCE, "010203", Records.messageOnce(Records.message(MESSAGE))));
     }
 
+    static List<Sample> users() {
+        List<ProposedRecord> records = SecuredRing.records();
+        return List.of(
+                new Sample(
+                        RecordType.PUT_USER,
+                        "01ffffffffffffffff000175000100087365616c65643a7800000001000744656661756c740008546f7069633a742a0000000100035075620000000100033a3a31000444656e79",
+                        records.get(0)),
+                new Sample(RecordType.DELETE_USER, "010000000000000007000175", records.get(1)));
+    }
+
     static List<Sample> all() {
-        return Stream.of(topicsGroupsAndOffsets(), locksAndResets(), pops(), transactionsAndTimers(), sends())
+        return Stream.of(topicsGroupsAndOffsets(), locksAndResets(), pops(), transactionsAndTimers(), sends(), users())
                 .flatMap(List::stream)
                 .toList();
     }

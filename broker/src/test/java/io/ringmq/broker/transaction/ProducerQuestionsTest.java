@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.feature.Nameservers;
 import io.ringmq.broker.feature.RingIdentity;
+import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.group.Member;
 import io.ringmq.broker.group.MemberTable;
 import io.ringmq.broker.reply.ClusterNodes;
@@ -56,7 +57,8 @@ class ProducerQuestionsTest {
                     ring.timer);
             questions = new ProducerQuestions(
                     new TransactionFeature.Producers(producers, nodes::others, ProducerQuestionsTest.this::invoke),
-                    TestRing.ADDRESS);
+                    TestRing.ADDRESS,
+                    TopicRights.ALL);
         }
     }
 

@@ -32,6 +32,16 @@ public final class FakeNode implements AdminNode {
     }
 
     @Override
+    public @Nullable String securityWarning() {
+        return null;
+    }
+
+    @Override
+    public @Nullable Instant certificateExpires() {
+        return null;
+    }
+
+    @Override
     public boolean isInMaintenance() {
         return maintenance;
     }

@@ -1,33 +1,45 @@
 package io.ringmq.namesrv.main;
 
+import io.ringmq.namesrv.handler.NameserverGate;
 import io.ringmq.namesrv.handler.NameserverHandlers;
 import io.ringmq.namesrv.kv.KvFile;
 import io.ringmq.namesrv.kv.KvStore;
+import io.ringmq.namesrv.process.AuditFiles;
 import io.ringmq.namesrv.route.LiveRoutes;
 import io.ringmq.namesrv.route.RouteTable;
+import io.ringmq.remoting.access.AccessSettings;
+import io.ringmq.remoting.access.AuditLog;
+import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.tls.TlsException;
 import io.ringmq.remoting.tls.TlsFiles;
 import io.ringmq.remoting.transport.Connection;
 import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.Gate;
 import io.ringmq.remoting.transport.RemotingServer;
 import io.ringmq.remoting.transport.ServerOptions;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One nameserver: the wiring of its parts, its start and its stop. */
 public final class Nameserver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Nameserver.class);
     private static final int EVENT_LOOPS = 2;
     private static final int SCAN_INTERVAL_SECONDS = 10;
 
     private final LiveRoutes routes;
     private final EventLoops loops;
     private final @Nullable TlsFiles certificates;
+    private final @Nullable AuditFiles auditFiles;
+    private final @Nullable AuditLog audit;
     private final RemotingServer server;
     private final ScheduledExecutorService scanner;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -36,7 +48,7 @@ public final class Nameserver implements AutoCloseable {
      * Makes a nameserver that is not listening yet.
      *
      * @param nowMs milliseconds of a clock that does not go back
-     * @throws IOException if the key-value settings can not be read
+     * @throws IOException if the key-value settings, the admin key or the audit log can not be used
      * @throws TlsException if a certificate can not be used
      */
     public Nameserver(NameserverConfig config, LongSupplier nowMs) throws IOException {
@@ -47,6 +59,21 @@ public final class Nameserver implements AutoCloseable {
             throws IOException {
         this.certificates = certificates;
         KvStore settings = KvStore.open(new KvFile(config.kvFile()));
+        AdminKey key = config.access().readKey();
+        Clock clock = Clock.systemUTC();
+        auditFiles = config.access().mode() == AccessSettings.Mode.DISABLED
+                ? null
+                : new AuditFiles(config.dataDir().resolve("audit"), clock);
+        audit = auditFiles == null ? null : new AuditLog(auditFiles::append, clock);
+        Gate gate = key == null || audit == null
+                ? null
+                : new NameserverGate(key, config.access().mode() == AccessSettings.Mode.ENFORCING, audit, clock);
+        if (config.access().isOpenOn(config.bindAddress())) {
+            LOG.warn(
+                    "this nameserver listens on {} and enforces no access control: whoever reaches it may change routes."
+                            + " Two lines close it: accessControl=enforcing, adminKeyFile=FILE (docs/security.md)",
+                    config.bindAddress());
+        }
         routes = new LiveRoutes(nowMs);
         loops = new EventLoops("namesrv", EVENT_LOOPS);
         server = new RemotingServer(
@@ -54,7 +81,8 @@ public final class Nameserver implements AutoCloseable {
                 NameserverHandlers.table(routes, settings, config.toMap()),
                 new EndOfBrokers(routes),
                 loops,
-                config.tls().server(certificates));
+                config.tls().server(certificates),
+                gate);
         scanner = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "namesrv-scan");
             thread.setDaemon(true);
@@ -93,6 +121,9 @@ public final class Nameserver implements AutoCloseable {
         scanner.shutdownNow();
         server.close();
         loops.close();
+        if (auditFiles != null) {
+            auditFiles.close();
+        }
         closed.countDown();
     }
 

@@ -1,5 +1,6 @@
 package io.ringmq.namesrv.main;
 
+import io.ringmq.remoting.access.AccessSettings;
 import io.ringmq.remoting.settings.SettingsFile;
 import io.ringmq.remoting.settings.SettingsFile.Line;
 import io.ringmq.remoting.settings.WrittenValue;
@@ -22,9 +23,11 @@ import org.jspecify.annotations.Nullable;
  * bindAddress  127.0.0.1     address to listen on; 0.0.0.0 for every one of the host
  * dataDir      namesrv-data  directory of what outlives a restart: the key-value settings
  * tlsMode, tlsCertificate, tlsKey, tlsTrusted, tlsClientCertificates    as on a broker
+ * accessControl, adminKeyFile, secondAdminKeyFile                       as on a broker
  * </pre>
  */
-public record NameserverConfig(int listenPort, String bindAddress, Path dataDir, TlsSettings tls) {
+public record NameserverConfig(
+        int listenPort, String bindAddress, Path dataDir, TlsSettings tls, AccessSettings access) {
     private static final String LISTEN_PORT = "listenPort";
     private static final String BIND_ADDRESS = "bindAddress";
     private static final String DATA_DIR = "dataDir";
@@ -33,6 +36,9 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
     private static final String TLS_KEY = "tlsKey";
     private static final String TLS_TRUSTED = "tlsTrusted";
     private static final String TLS_CLIENT_CERTIFICATES = "tlsClientCertificates";
+    private static final String ACCESS_CONTROL = "accessControl";
+    private static final String ADMIN_KEY_FILE = "adminKeyFile";
+    private static final String SECOND_ADMIN_KEY_FILE = "secondAdminKeyFile";
     private static final List<String> KEYS = List.of(
             LISTEN_PORT,
             BIND_ADDRESS,
@@ -41,7 +47,10 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
             TLS_CERTIFICATE,
             TLS_KEY,
             TLS_TRUSTED,
-            TLS_CLIENT_CERTIFICATES);
+            TLS_CLIENT_CERTIFICATES,
+            ACCESS_CONTROL,
+            ADMIN_KEY_FILE,
+            SECOND_ADMIN_KEY_FILE);
     private static final String KV_FILE = "kv-config.json";
     private static final int MAX_PORT = 65_535;
 
@@ -55,9 +64,9 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
         }
     }
 
-    /** Of a nameserver that speaks plain text. */
+    /** Of a nameserver that speaks plain text with everybody. */
     public NameserverConfig(int listenPort, String bindAddress, Path dataDir) {
-        this(listenPort, bindAddress, dataDir, TlsSettings.NONE);
+        this(listenPort, bindAddress, dataDir, TlsSettings.NONE, AccessSettings.NONE);
     }
 
     /** What is used where a file says nothing. */
@@ -82,7 +91,20 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
                 value(file, lines.get(LISTEN_PORT), LISTEN_PORT, NameserverConfig::port, defaults.listenPort),
                 value(file, lines.get(BIND_ADDRESS), BIND_ADDRESS, NameserverConfig::address, defaults.bindAddress),
                 value(file, lines.get(DATA_DIR), DATA_DIR, text -> directory(file, text), defaults.dataDir),
-                tls(file, lines));
+                tls(file, lines),
+                access(file, lines));
+    }
+
+    private static AccessSettings access(Path file, Map<String, Line> lines) {
+        return new AccessSettings(
+                value(
+                        file,
+                        lines.get(ACCESS_CONTROL),
+                        ACCESS_CONTROL,
+                        text -> AccessSettings.Mode.parse(WrittenValue.plain(text)),
+                        AccessSettings.Mode.DISABLED),
+                optionalFile(file, lines.get(ADMIN_KEY_FILE), ADMIN_KEY_FILE),
+                optionalFile(file, lines.get(SECOND_ADMIN_KEY_FILE), SECOND_ADMIN_KEY_FILE));
     }
 
     private static TlsSettings tls(Path file, Map<String, Line> lines) {
@@ -93,9 +115,9 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
                         TLS_MODE,
                         text -> TlsSettings.Mode.parse(WrittenValue.plain(text)),
                         TlsSettings.Mode.DISABLED),
-                pem(file, lines.get(TLS_CERTIFICATE), TLS_CERTIFICATE),
-                pem(file, lines.get(TLS_KEY), TLS_KEY),
-                pem(file, lines.get(TLS_TRUSTED), TLS_TRUSTED),
+                optionalFile(file, lines.get(TLS_CERTIFICATE), TLS_CERTIFICATE),
+                optionalFile(file, lines.get(TLS_KEY), TLS_KEY),
+                optionalFile(file, lines.get(TLS_TRUSTED), TLS_TRUSTED),
                 value(
                         file,
                         lines.get(TLS_CLIENT_CERTIFICATES),
@@ -104,7 +126,7 @@ public record NameserverConfig(int listenPort, String bindAddress, Path dataDir,
                         false));
     }
 
-    private static @Nullable Path pem(Path file, @Nullable Line line, String key) {
+    private static @Nullable Path optionalFile(Path file, @Nullable Line line, String key) {
         return line == null ? null : value(file, line, key, text -> beside(file, text), file);
     }
 

@@ -59,7 +59,8 @@ public final class NameserverMain implements Callable<Integer> {
                 port == null ? file.listenPort() : port,
                 bindAddress == null ? file.bindAddress() : bindAddress,
                 dataDir == null ? file.dataDir() : dataDir,
-                file.tls());
+                file.tls(),
+                file.access());
     }
 
     private static int run(NameserverConfig config) throws InterruptedException {

@@ -1,0 +1,258 @@
+package io.ringmq.broker.access;
+
+import io.ringmq.broker.access.UserRequests.Change;
+import io.ringmq.broker.feature.Feature;
+import io.ringmq.broker.feature.LeaderRelay;
+import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.RingIdentity;
+import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.raft.ProposalCallback;
+import io.ringmq.raft.ProposalException;
+import io.ringmq.remoting.access.Caller;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Connection;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RequestHandler;
+import io.ringmq.remoting.transport.Responder;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Access control of a ring: its gate, the requests about users and policies, and the leader's duties to them. */
+public final class AccessFeature implements Feature {
+    /** Takes its place in a ring without access control. */
+    public static final Feature DISABLED = table -> {
+        for (int code = RequestCode.AUTH_CREATE_USER; code <= RequestCode.AUTH_LIST_ACL; code++) {
+            table.on(
+                    code,
+                    (request, responder) -> responder.reply(
+                            request.reply(
+                                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                                    " request type " + request.code()
+                                            + " not supported without access control: set accessControl in the settings of every node")));
+        }
+    };
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccessFeature.class);
+
+    /** mqadmin waits five seconds. */
+    private static final long PATIENCE_MS = 3_000;
+
+    private static final long RETRY_MS = 100;
+
+    /** As many changes of one user at the same time succeed. */
+    private static final int MAX_ATTEMPTS = 64;
+
+    private final String ring;
+    private final Caller self;
+    private final Proposals proposals;
+    private final Users users;
+    private final AccessControl control;
+    private final LeaderRelay relay;
+    private final RingRuntime runtime;
+    private final RingGate gate;
+    private volatile boolean closed;
+    private volatile boolean passedBarrier;
+
+    public AccessFeature(
+            RingIdentity identity,
+            Proposals proposals,
+            Users users,
+            AccessControl control,
+            LeaderRelay relay,
+            RingRuntime runtime) {
+        this.ring = identity.ringName();
+        this.self = new Caller(null, identity.address().getHostString(), identity.nodeId());
+        this.proposals = proposals;
+        this.users = users;
+        this.control = control;
+        this.relay = relay;
+        this.runtime = runtime;
+        gate = new RingGate(
+                ring,
+                new Accounts(identity.clusterName(), users, control, runtime.clock()),
+                control,
+                runtime.uptimeMs(),
+                this::isCaughtUp);
+        catchUp();
+    }
+
+    public RingGate gate() {
+        return gate;
+    }
+
+    /** A node that starts has the users of its last flush, or none. */
+    private boolean isCaughtUp() {
+        return passedBarrier && (users.count() > 0 || control.firstUser() == null);
+    }
+
+    private void catchUp() {
+        if (!closed) {
+            proposals.afterBarrier(
+                    () -> passedBarrier = true, () -> runtime.timer().after(RETRY_MS, this::catchUp));
+        }
+    }
+
+    @Override
+    public void register(HandlerTable.Builder table) {
+        UserRequests requests = new UserRequests(users, control.secrets());
+        table.onWorker(RequestCode.AUTH_CREATE_USER, changing(requests::createUser))
+                .onWorker(RequestCode.AUTH_UPDATE_USER, changing(requests::updateUser))
+                .onWorker(RequestCode.AUTH_DELETE_USER, changing(requests::deleteUser))
+                .onWorker(RequestCode.AUTH_GET_USER, reading(requests::getUser))
+                .onWorker(RequestCode.AUTH_LIST_USER, reading(requests::listUsers))
+                .onWorker(RequestCode.AUTH_CREATE_ACL, changing(requests::putAcl))
+                .onWorker(RequestCode.AUTH_UPDATE_ACL, changing(requests::putAcl))
+                .onWorker(RequestCode.AUTH_DELETE_ACL, changing(requests::deleteAcl))
+                .onWorker(RequestCode.AUTH_GET_ACL, reading(requests::getAcl))
+                .onWorker(RequestCode.AUTH_LIST_ACL, reading(requests::listAcls));
+    }
+
+    private RequestHandler reading(Function<Command, byte[]> body) {
+        return relay.preferring(
+                (request, responder) -> responder.reply(
+                        request.reply(ResponseCode.SUCCESS, null).withBody(checked(request, body))),
+                PATIENCE_MS);
+    }
+
+    private RequestHandler changing(Function<Command, Change> change) {
+        return relay.relaying(
+                (request, responder) -> new Attempt(request, responder, change, MAX_ATTEMPTS).run(), PATIENCE_MS);
+    }
+
+    private static <T> T checked(Command request, Function<Command, T> function) {
+        try {
+            return function.apply(request);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ResponseCode.INVALID_PARAMETER, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Proposes a change, and works it out again if the user was changed meanwhile. */
+    private final class Attempt implements Runnable, Responder {
+        private final Command request;
+        private final Responder responder;
+        private final Function<Command, Change> change;
+        private final int left;
+        private boolean overtaken;
+
+        Attempt(Command request, Responder responder, Function<Command, Change> change, int left) {
+            this.request = request;
+            this.responder = responder;
+            this.change = change;
+            this.left = left;
+        }
+
+        @Override
+        public void run() {
+            try {
+                Change wanted = checked(request, change);
+                proposals.propose(request, this, List.of(wanted.command().toRecord()), results -> {
+                    overtaken = results.get(0) instanceof ApplyResult.Skipped;
+                    return overtaken
+                            ? request.reply(ResponseCode.SYSTEM_BUSY, "others change this user all the time; ask again")
+                            : request.reply(ResponseCode.SUCCESS, wanted.summary());
+                });
+            } catch (CommandException e) {
+                responder.reply(request.reply(e.responseCode(), e.getMessage()));
+            }
+        }
+
+        @Override
+        public void reply(Command answer) {
+            if (overtaken && left > 1) {
+                runtime.executor().execute(new Attempt(request, responder, change, left - 1));
+            } else {
+                responder.reply(answer);
+            }
+        }
+
+        @Override
+        public Connection connection() {
+            return responder.connection();
+        }
+    }
+
+    /** Creates the first user, and seals anew what only the second admin key opens. */
+    @Override
+    public void leaderStarted() {
+        if (closed || !proposals.isLeader()) {
+            return;
+        }
+        Credentials first = control.firstUser();
+        if (users.count() > 0) {
+            reseal(users.all()
+                    .filter(control.secrets()::needResealing)
+                    .map(User::name)
+                    .iterator());
+        } else if (first == null) {
+            LOG.warn("ring {} has no user: set superUserFile, or make one with raft-admin", ring);
+        } else {
+            String sealed = control.secrets().seal(first.accessKey(), List.of(first.secretKey()));
+            User user = new User(first.accessKey(), true, true, sealed, List.of());
+            write(new UserCommand.Put(UserCommand.ABSENT, user), "create first user", () -> {});
+        }
+    }
+
+    private void reseal(Iterator<String> names) {
+        while (names.hasNext()) {
+            String name = names.next();
+            long revision = users.revision(name);
+            User user = users.find(name);
+            if (user != null) {
+                User resealed = user.withSecrets(
+                        control.secrets().seal(name, control.secrets().open(user)));
+                write(new UserCommand.Put(revision, resealed), "reseal secrets", () -> reseal(names));
+                return;
+            }
+        }
+    }
+
+    /** The leader's duties begin anew if this does not take effect. */
+    private void write(UserCommand.Put put, String action, Runnable then) {
+        proposals.propose(List.of(put.toRecord()), new ProposalCallback() {
+            @Override
+            public void applied(List<@Nullable Object> results) {
+                if (results.get(0) instanceof ApplyResult.Applied) {
+                    control.audit()
+                            .event(ring, self, action, "User:" + put.user().name(), "ok");
+                    runtime.executor().execute(then);
+                } else {
+                    beginAnew();
+                }
+            }
+
+            @Override
+            public void rejected(ProposalException cause) {
+                beginAnew();
+            }
+
+            @Override
+            public void unknown(ProposalException cause) {
+                beginAnew();
+            }
+        });
+    }
+
+    private void beginAnew() {
+        runtime.timer().after(RETRY_MS, () -> runtime.executor().execute(this::leaderStarted));
+    }
+
+    @Override
+    public void disconnected(Connection connection) {
+        gate.closed(connection);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

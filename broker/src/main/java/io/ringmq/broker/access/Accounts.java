@@ -1,0 +1,158 @@
+package io.ringmq.broker.access;
+
+import io.ringmq.broker.config.SecuritySettings;
+import io.ringmq.remoting.access.Caller;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.access.DeniedException;
+import io.ringmq.remoting.access.DeniedException.Reason;
+import io.ringmq.remoting.access.Right;
+import io.ringmq.remoting.access.Rights.Level;
+import io.ringmq.remoting.access.Rights.Rule;
+import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.transport.TokenBucket;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Tells who has signed a request and whether they may make it, by the users that this replica has now. Thread-safe. */
+final class Accounts {
+    /** Of a name that is no user's. All of it could be a secret in the wrong place. */
+    private static final int SHOWN_CHARS = 3;
+
+    /** Checked for an unknown user, so that the time of the answer does not tell which names exist. */
+    private static final Credentials DECOY = Credentials.of("decoy", "decoy");
+
+    private final String cluster;
+    private final Users users;
+    private final AccessControl control;
+    private final Clock clock;
+
+    /** Has at most one entry more than there are users when one is added. */
+    private final Map<String, Account> accounts = new ConcurrentHashMap<>();
+
+    /** What a node keeps of a user beside the state: the opened secrets, and what is left of its rates. */
+    record Account(String sealed, List<Credentials> credentials, TokenBucket requests, TokenBucket bytes) {}
+
+    Accounts(String cluster, Users users, AccessControl control, Clock clock) {
+        this.cluster = cluster;
+        this.users = users;
+        this.control = control;
+        this.clock = clock;
+    }
+
+    @Nullable
+    User user(String name) {
+        return users.find(name);
+    }
+
+    Account of(User user) {
+        Account known = accounts.get(user.name());
+        if (known != null && known.sealed.equals(user.secrets())) {
+            return known;
+        }
+        if (accounts.size() > users.count()) {
+            accounts.keySet().removeIf(name -> users.find(name) == null);
+        }
+        SecuritySettings.Quotas quotas = control.quotas();
+        Account opened = new Account(
+                user.secrets(),
+                control.secrets().open(user).stream()
+                        .map(secret -> Credentials.of(user.name(), secret))
+                        .toList(),
+                new TokenBucket(quotas.requestsPerSecond(), quotas.requestsPerSecond()),
+                new TokenBucket((double) quotas.bytesPerSecond(), (double) quotas.bytesPerSecond()));
+        accounts.put(user.name(), opened);
+        return opened;
+    }
+
+    /** Who has signed a request that came from an IP address. */
+    Caller authenticate(Command request, String peer) throws DeniedException {
+        if (AdminKey.isClaimedBy(request)) {
+            return Caller.ofAdminKey(request, peer, control.key(), clock.millis());
+        }
+        String name = Credentials.claimedBy(request);
+        if (name == null) {
+            throw DeniedException.unsigned();
+        }
+        return new Caller(
+                verify(name, credentials -> credentials.signed(request)).name(), peer, null);
+    }
+
+    /** The user of this name, if one of its secrets passes the test. */
+    User verify(String name, Predicate<Credentials> proof) throws DeniedException {
+        User user = users.find(name);
+        if (user == null) {
+            boolean unused = proof.test(DECOY);
+            throw new DeniedException(
+                    Reason.BAD_CREDENTIALS,
+                    "no user has the name " + name.substring(0, Math.min(name.length(), SHOWN_CHARS)) + "... of "
+                            + name.length() + " characters");
+        }
+        List<Credentials> valid = of(user).credentials;
+        for (Credentials credentials : valid) {
+            if (proof.test(credentials)) {
+                return user;
+            }
+        }
+        throw new DeniedException(
+                Reason.BAD_CREDENTIALS,
+                valid.isEmpty()
+                        ? "the secret of user " + name
+                                + " was sealed with another admin key: name that in secondAdminKeyFile"
+                        : "wrong secret for user " + name);
+    }
+
+    /** The enabled user behind a caller; null for a holder of the admin key. */
+    @Nullable
+    User enabled(Caller caller) throws DeniedException {
+        String name = caller.user();
+        if (name == null) {
+            return null;
+        }
+        if (name.equals(Caller.NOBODY)) {
+            throw DeniedException.unsigned();
+        }
+        User user = users.find(name);
+        if (user == null) {
+            throw new DeniedException(
+                    Reason.NO_RIGHT, "this ring has no user " + name + ": mqadmin createUser, or copyUser");
+        }
+        if (!user.enabled()) {
+            throw new DeniedException(Reason.USER_DISABLED, "user " + name + " is disabled");
+        }
+        return user;
+    }
+
+    /** Checks that an authenticated caller may make a request. */
+    void authorize(Caller caller, Rule rule, Command request) throws DeniedException {
+        if (rule.level() == Level.ADMIN_KEY && !AdminKey.isClaimedBy(request)) {
+            throw new DeniedException(Reason.NO_RIGHT, "this request must be signed with the admin key of the cluster");
+        }
+        User user = enabled(caller);
+        if (user == null || user.isSuper()) {
+            return;
+        }
+        if (rule.level().compareTo(Level.USER) > 0) {
+            throw new DeniedException(
+                    Reason.NO_RIGHT, "only a super user may do this, and " + user.name() + " is none");
+        }
+        for (Right right : rule.needs().of(request)) {
+            require(user, right, caller.address());
+        }
+    }
+
+    void require(User user, Right right, String address) throws DeniedException {
+        Right named =
+                right.type() == Right.ResourceType.CLUSTER ? new Right(right.type(), cluster, right.actions()) : right;
+        if (!user.has(named, address)) {
+            throw new DeniedException(
+                    Reason.NO_RIGHT,
+                    "user " + user.name() + " at " + address + " lacks the right " + named
+                            + "; see mqadmin getAcl -s User:" + user.name());
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.ringmq.broker.access;
+
+import io.ringmq.broker.feature.TopicRights;
+import io.ringmq.raft.Guards.Limits;
+import io.ringmq.remoting.access.AuditLog;
+import io.ringmq.remoting.access.Caller;
+import io.ringmq.remoting.access.DeniedException;
+import io.ringmq.remoting.access.DeniedException.Reason;
+import io.ringmq.remoting.access.Right;
+import io.ringmq.remoting.access.Rights;
+import io.ringmq.remoting.access.Rights.Level;
+import io.ringmq.remoting.access.Rights.Rule;
+import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Connection;
+import io.ringmq.remoting.transport.Gate;
+import io.ringmq.remoting.transport.Gate.Limit;
+import io.ringmq.remoting.transport.TokenBucket;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What every request to a ring passes: its code is looked up, then come signature, quotas and rights. No verdict is kept, so
+ * a change counts as soon as this replica has applied it. Thread-safe.
+ */
+public final class RingGate implements Gate, TopicRights {
+    private static final int MAX_ANONYMOUS_CONNECTIONS = 4_096;
+
+    /** Room for the largest frame, or for four messages of the default size, in buffers that grow by 4 MiB. */
+    private static final long MAX_ANONYMOUS_BYTES = 32 << 20;
+
+    private static final long LOGIN_TIMEOUT_MS = 10_000;
+
+    private final String ring;
+    private final Accounts accounts;
+    private final AccessControl control;
+    private final LongSupplier uptimeMs;
+    private final BooleanSupplier caughtUp;
+
+    /** The user who has signed last on each connection. */
+    private final Map<Connection, Caller> sessions = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> connectionsByUser = new HashMap<>();
+
+    /** @param caughtUp whether this replica has learned, since its start, what was committed before */
+    RingGate(String ring, Accounts accounts, AccessControl control, LongSupplier uptimeMs, BooleanSupplier caughtUp) {
+        this.ring = ring;
+        this.accounts = accounts;
+        this.control = control;
+        this.uptimeMs = uptimeMs;
+        this.caughtUp = caughtUp;
+    }
+
+    Accounts accounts() {
+        return accounts;
+    }
+
+    boolean isCaughtUp() {
+        return caughtUp.getAsBoolean();
+    }
+
+    @Override
+    public @Nullable Limits limits() {
+        return control.enforcing()
+                ? new Limits(
+                        control.quotas().connectionsPerAddress(),
+                        MAX_ANONYMOUS_CONNECTIONS,
+                        MAX_ANONYMOUS_BYTES,
+                        LOGIN_TIMEOUT_MS)
+                : null;
+    }
+
+    @Override
+    public void exceeded(Limit limit, InetAddress client) {
+        control.audit().closed(ring, client, limit);
+    }
+
+    @Override
+    public void check(Command request, Admission admission) {
+        Caller session = sessions.get(admission.connection());
+        String peer =
+                session == null ? admission.connection().remote().getAddress().getHostAddress() : session.address();
+        Caller caller = new Caller(Caller.NOBODY, peer, null);
+        Rule rule = null;
+        TokenBucket bytes = null;
+        try {
+            rule = Rights.BROKER.of(request.code());
+            caller = accounts.authenticate(request, peer);
+            User user = accounts.enabled(caller);
+            // What a node passes on was counted where it came in.
+            boolean isCounted = user != null && !AdminKey.isClaimedBy(request);
+            if (isCounted && !caller.equals(session)) {
+                open(admission.connection(), caller);
+            }
+            admission.authenticated();
+            bytes = isCounted ? charge(Objects.requireNonNull(user), request) : null;
+            accounts.authorize(caller, rule, request);
+        } catch (DeniedException denied) {
+            if (rule == null || rule.level() == Level.SUPER_USER || control.enforcing()) {
+                refuse(request, admission, caller, denied);
+                return;
+            }
+            control.audit().denied(ring, caller, AuditLog.nameOf(request), denied, false);
+        }
+        // The handlers for operators check their signature again, and that it is used once.
+        admission.admit(
+                rule.level() == Level.ADMIN_KEY ? request : caller.stamp(request),
+                answering(request, rule, caller, bytes));
+    }
+
+    private void refuse(Command request, Admission admission, Caller caller, DeniedException denied) {
+        control.audit().denied(ring, caller, AuditLog.nameOf(request), denied, true);
+        boolean dependsOnState = denied.reason() == Reason.BAD_CREDENTIALS
+                || denied.reason() == Reason.USER_DISABLED
+                || denied.reason() == Reason.NO_RIGHT;
+        if (dependsOnState && !isCaughtUp()) {
+            admission.refuse(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this node has not caught up with ring " + ring + " since its start, ask again; by what it knows: "
+                            + denied.remark());
+        } else {
+            admission.refuse(denied.reason().responseCode(), denied.remark());
+        }
+    }
+
+    private UnaryOperator<Command> answering(Command request, Rule rule, Caller caller, @Nullable TokenBucket bytes) {
+        return answer -> {
+            control.audit().served(ring, caller, request, rule, answer);
+            if (!answer.body().hasRemaining()) {
+                return answer;
+            }
+            if (bytes != null) {
+                bytes.charge(answer.body().remaining());
+            }
+            return control.enforcing() && rule.effect() == Rights.Effect.TRAFFIC
+                    ? ifStillAllowed(request, rule, caller, answer)
+                    : answer;
+        };
+    }
+
+    /** A pull may have waited for half a minute. */
+    private Command ifStillAllowed(Command request, Rule rule, Caller caller, Command answer) {
+        try {
+            accounts.authorize(caller, rule, request);
+            return answer;
+        } catch (DeniedException denied) {
+            control.audit().denied(ring, caller, AuditLog.nameOf(request), denied, true);
+            return request.reply(denied.reason().responseCode(), denied.remark());
+        }
+    }
+
+    /** Counts a request against its user's rates, and returns where its answer counts. */
+    private TokenBucket charge(User user, Command request) throws DeniedException {
+        Accounts.Account account = accounts.of(user);
+        long nowMs = uptimeMs.getAsLong();
+        if (!account.requests().tryTake(1, nowMs)) {
+            throw new DeniedException(
+                    Reason.REQUEST_RATE,
+                    "user " + user.name() + " makes more than "
+                            + control.quotas().requestsPerSecond()
+                            + " requests a second; slow down, or raise maxRequestsPerUser");
+        }
+        if (!account.bytes().tryTake(request.body().remaining(), nowMs)) {
+            throw new DeniedException(
+                    Reason.BYTE_RATE,
+                    "user " + user.name() + " moves more than "
+                            + control.quotas().bytesPerSecond()
+                            + " bytes a second; slow down, or raise maxBytesPerUser");
+        }
+        return account.bytes();
+    }
+
+    private synchronized void open(Connection connection, Caller caller) throws DeniedException {
+        int max = control.quotas().connectionsPerUser();
+        if (connectionsByUser.getOrDefault(caller.user(), 0) >= max) {
+            throw new DeniedException(
+                    Reason.CONNECTIONS_PER_USER,
+                    "user " + caller.user() + " has " + max
+                            + " connections here already; close some, or raise maxConnectionsPerUser");
+        }
+        closed(connection);
+        sessions.put(connection, caller);
+        connectionsByUser.merge(caller.user(), 1, Integer::sum);
+    }
+
+    synchronized void closed(Connection connection) {
+        Caller session = sessions.remove(connection);
+        if (session != null) {
+            connectionsByUser.computeIfPresent(session.user(), (user, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    @Override
+    public void require(Command request, String topic, Right.Action... anyOf) {
+        Caller caller = Caller.ofAdmitted(request);
+        try {
+            User user = accounts.enabled(caller);
+            if (user != null) {
+                accounts.require(user, Right.onTopic(topic, List.of(anyOf)), caller.address());
+            }
+        } catch (DeniedException denied) {
+            control.audit().denied(ring, caller, AuditLog.nameOf(request), denied, control.enforcing());
+            if (control.enforcing()) {
+                throw new CommandException(ResponseCode.NO_PERMISSION, denied.remark(), denied);
+            }
+        }
+    }
+
+    @Override
+    public boolean mayPublish(Connection client, String topic) {
+        Caller session = sessions.get(client);
+        if (!control.enforcing() || session == null) {
+            return !control.enforcing();
+        }
+        User user = accounts.user(Objects.requireNonNull(session.user()));
+        return user != null
+                && user.enabled()
+                && user.has(Right.onTopic(topic, List.of(Right.Action.PUB)), session.address());
+    }
+}

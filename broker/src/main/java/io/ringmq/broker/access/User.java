@@ -1,0 +1,64 @@
+package io.ringmq.broker.access;
+
+import io.ringmq.remoting.access.Right;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A user of a ring. Immutable; {@link #toString} shows no secret.
+ *
+ * @param isSuper whether it may do everything, whatever its policies
+ * @param secrets one or two, as {@link Secrets} has sealed them
+ * @param policies kept in the order of their precedence; of two about the same, the later one is kept
+ */
+record User(String name, boolean isSuper, boolean enabled, String secrets, List<Policy> policies) {
+    static final int MAX_POLICIES = 1_000;
+
+    private static final Pattern NAME = Pattern.compile("[\\w.@%|+-]{1,128}");
+
+    User {
+        requireName(name);
+        Map<Policy, Policy> ordered = new TreeMap<>(Policy.PRECEDENCE);
+        policies.forEach(policy -> ordered.put(policy, policy));
+        if (ordered.size() > MAX_POLICIES) {
+            throw new IllegalArgumentException(
+                    "a user has at most " + MAX_POLICIES + " policies; name resources by a prefix");
+        }
+        policies = List.copyOf(ordered.values());
+    }
+
+    static void requireName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of a user has 1 to 128 letters a to z, digits and signs of _.@%|+-");
+        }
+    }
+
+    User withPolicies(List<Policy> changed) {
+        return new User(name, isSuper, enabled, secrets, changed);
+    }
+
+    User withSecrets(String changed) {
+        return new User(name, isSuper, enabled, changed, policies);
+    }
+
+    /** Whether the user has a right when it calls from an address. What no policy allows is denied. */
+    boolean has(Right right, String address) {
+        if (isSuper) {
+            return true;
+        }
+        for (Policy policy : policies) {
+            if (policy.matches(right, address)) {
+                return policy.decision() == Policy.Decision.ALLOW;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public String toString() {
+        return (isSuper ? "super" : "normal") + " user " + name + (enabled ? "" : ", disabled");
+    }
+}

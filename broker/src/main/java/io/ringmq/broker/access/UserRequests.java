@@ -1,0 +1,232 @@
+package io.ringmq.broker.access;
+
+import io.ringmq.remoting.access.Right;
+import io.ringmq.remoting.body.AccessBodies.AclBody;
+import io.ringmq.remoting.body.AccessBodies.EntryBody;
+import io.ringmq.remoting.body.AccessBodies.PolicyBody;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
+import io.ringmq.remoting.header.AccessHeaders.AclHeader;
+import io.ringmq.remoting.header.AccessHeaders.ListFilters;
+import io.ringmq.remoting.header.AccessHeaders.UserHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What the requests about users and policies mean, 3001 to 3010. {@code mqadmin} makes a change at every replica in turn, so
+ * each succeeds again when it is repeated. All methods throw IllegalArgumentException for what a sender got wrong.
+ */
+final class UserRequests {
+    static final int MAX_USERS = 10_000;
+
+    private static final String SUBJECT = "User:";
+
+    private final Users users;
+    private final Secrets secrets;
+
+    private enum Type {
+        NORMAL,
+        SUPER
+    }
+
+    private enum Status {
+        ENABLE,
+        DISABLE
+    }
+
+    /**
+     * What a request wants to have done.
+     *
+     * @param summary for the answer and the audit log
+     */
+    record Change(UserCommand command, String summary) {}
+
+    UserRequests(Users users, Secrets secrets) {
+        this.users = users;
+        this.secrets = secrets;
+    }
+
+    Change createUser(Command request) {
+        String name = username(request);
+        UserBody body = UserBody.decode(request.body());
+        long revision = users.revision(name);
+        User before = users.find(name);
+        List<String> given = secrets.after(name, Objects.requireNonNullElse(body.password(), ""), List.of());
+        User made = changed(new User(name, false, true, secrets.seal(name, given), List.of()), body);
+        if (before == null && users.count() >= MAX_USERS) {
+            throw new IllegalArgumentException("a ring has at most " + MAX_USERS + " users");
+        }
+        if (before != null
+                && (before.isSuper() != made.isSuper()
+                        || before.enabled() != made.enabled()
+                        || !secrets.open(before).equals(given))) {
+            throw new IllegalArgumentException(
+                    "user " + name + " exists, with other settings; change it with updateUser");
+        }
+        return new Change(new UserCommand.Put(revision, before == null ? made : before), made.toString());
+    }
+
+    Change updateUser(Command request) {
+        String name = username(request);
+        UserBody body = UserBody.decode(request.body());
+        long revision = users.revision(name);
+        User user = changed(existing(name), body);
+        if (!user.isSuper() || !user.enabled()) {
+            requireAnotherSuperUser(name);
+        }
+        String password = body.password();
+        if (password == null || password.isEmpty()) {
+            return new Change(new UserCommand.Put(revision, user), user.toString());
+        }
+        List<String> valid = secrets.after(name, password, secrets.open(user));
+        return new Change(
+                new UserCommand.Put(revision, user.withSecrets(secrets.seal(name, valid))),
+                user + "; secret set, " + valid.size() + " valid");
+    }
+
+    private static User changed(User user, UserBody body) {
+        String type = Objects.requireNonNullElse(body.userType(), "");
+        String status = Objects.requireNonNullElse(body.userStatus(), "");
+        return new User(
+                user.name(),
+                type.isBlank() ? user.isSuper() : Policy.word(Type.class, "type of user", type) == Type.SUPER,
+                status.isBlank() ? user.enabled() : Policy.word(Status.class, "status", status) == Status.ENABLE,
+                user.secrets(),
+                user.policies());
+    }
+
+    Change deleteUser(Command request) {
+        String name = username(request);
+        requireAnotherSuperUser(name);
+        return new Change(new UserCommand.Delete(users.revision(name), name), "there is no user " + name + " now");
+    }
+
+    private void requireAnotherSuperUser(String name) {
+        if (users.all()
+                .filter(user -> user.isSuper() && user.enabled())
+                .map(User::name)
+                .toList()
+                .equals(List.of(name))) {
+            throw new IllegalArgumentException(name + " is the last super user of this ring; create another one first");
+        }
+    }
+
+    /** Creating and updating are the same: an entry takes the place of the one about the same resource. */
+    Change putAcl(Command request) {
+        String name = subject(request);
+        List<Policy> added = AclBody.decode(request.body()).policies().stream()
+                .flatMap(policy -> policy.entries().stream().map(entry -> Policy.of(policy.policyType(), entry)))
+                .toList();
+        if (added.isEmpty()) {
+            throw new IllegalArgumentException("the request has no policy: name resources, actions and a decision");
+        }
+        long revision = users.revision(name);
+        User user = existing(name);
+        List<Policy> all =
+                Stream.concat(user.policies().stream(), added.stream()).toList();
+        return new Change(new UserCommand.Put(revision, user.withPolicies(all)), "set " + added);
+    }
+
+    /** {@code mqadmin} cannot name a type of policy, so without one the entries of both go. */
+    Change deleteAcl(Command request) {
+        String name = subject(request);
+        AclHeader header = AclHeader.parse(request);
+        String resource = header.resource();
+        Policy.Resources resources = resource == null || resource.isBlank() ? null : Policy.Resources.parse(resource);
+        Policy.Rank rank = header.policyType() == null ? null : Policy.parseRank(header.policyType());
+        Predicate<Policy> goes = policy ->
+                (resources == null || policy.resources().equals(resources)) && (rank == null || policy.rank() == rank);
+        long revision = users.revision(name);
+        User user = existing(name);
+        return new Change(
+                new UserCommand.Put(
+                        revision,
+                        user.withPolicies(
+                                user.policies().stream().filter(goes.negate()).toList())),
+                "removed " + user.policies().stream().filter(goes).toList());
+    }
+
+    /** No bytes for a user that does not exist, which is how {@code copyUser} learns it. */
+    byte[] getUser(Command request) {
+        User user = users.find(username(request));
+        return user == null ? new byte[0] : body(user).encode();
+    }
+
+    byte[] listUsers(Command request) {
+        String filter = ListFilters.parse(request).subject();
+        return UserBody.encode(users.all()
+                .filter(user -> user.name().contains(filter))
+                .map(UserRequests::body)
+                .toList());
+    }
+
+    /** The sealed secrets are what {@code copyUser} takes to the other ring. */
+    private static UserBody body(User user) {
+        return new UserBody(
+                user.name(),
+                user.secrets(),
+                user.isSuper() ? "Super" : "Normal",
+                user.enabled() ? "enable" : "disable");
+    }
+
+    byte[] getAcl(Command request) {
+        User user = users.find(subject(request));
+        return user == null || user.policies().isEmpty()
+                ? new byte[0]
+                : acl(user, "").encode();
+    }
+
+    byte[] listAcls(Command request) {
+        ListFilters filters = ListFilters.parse(request);
+        return AclBody.encode(users.all()
+                .filter(user -> (SUBJECT + user.name()).contains(filters.subject()))
+                .map(user -> acl(user, filters.resource()))
+                .filter(acl -> !acl.policies().isEmpty())
+                .toList());
+    }
+
+    private static AclBody acl(User user, String resourceFilter) {
+        List<PolicyBody> policies = new ArrayList<>();
+        for (Policy.Rank rank : Policy.Rank.values()) {
+            List<EntryBody> entries = user.policies().stream()
+                    .filter(policy -> policy.rank() == rank)
+                    .map(Policy::toBody)
+                    .filter(entry -> entry.resource().contains(resourceFilter))
+                    .toList();
+            if (!entries.isEmpty()) {
+                policies.add(new PolicyBody(Right.spelled(rank), entries));
+            }
+        }
+        return new AclBody(SUBJECT + user.name(), policies);
+    }
+
+    private User existing(String name) {
+        User user = users.find(name);
+        if (user == null) {
+            throw new CommandException(
+                    ResponseCode.USER_NOT_EXIST, "there is no user " + name + "; create it with mqadmin createUser");
+        }
+        return user;
+    }
+
+    private static String username(Command request) {
+        String name = UserHeader.parse(request).username();
+        User.requireName(name);
+        return name;
+    }
+
+    private static String subject(Command request) {
+        String subject = AclHeader.parse(request).subject();
+        if (!subject.regionMatches(true, 0, SUBJECT, 0, SUBJECT.length())) {
+            throw new IllegalArgumentException("a subject is User: and the name of a user");
+        }
+        String name = subject.substring(SUBJECT.length());
+        User.requireName(name);
+        return name;
+    }
+}

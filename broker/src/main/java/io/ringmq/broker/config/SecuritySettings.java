@@ -1,0 +1,78 @@
+package io.ringmq.broker.config;
+
+import io.ringmq.remoting.access.AccessSettings;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Who gets in, and how much each may ask.
+ *
+ * @param superUserFile has the first user of a ring that has none
+ */
+public record SecuritySettings(AccessSettings access, Optional<Path> superUserFile, Quotas quotas) {
+    /** For each ring on each node. */
+    public record Quotas(
+            int connectionsPerAddress, int connectionsPerUser, int requestsPerSecond, long bytesPerSecond) {}
+
+    static final Key<AccessSettings.Mode> ACCESS_CONTROL = Key.plain(
+            "accessControl",
+            "disabled",
+            "disabled, permissive or enforcing",
+            "Whether requests need the signature of a user with the right to them: no; no, but those without are audited; yes."
+                    + " Needs adminKeyFile. Holds for an embedded nameserver, too.",
+            AccessSettings.Mode::parse);
+    static final Key<Optional<Path>> SUPER_USER_FILE = Key.file(
+            "superUserFile",
+            "Has the lines `accessKey: NAME` and `secretKey: SECRET`, readable by its owner only. A ring without any user"
+                    + " gets this super user.");
+    static final Key<Optional<Path>> SECOND_ADMIN_KEY_FILE = Key.file(
+            "secondAdminKeyFile", "An admin key that is accepted too, while the cluster moves from one to another.");
+    private static final Key<Integer> CONNECTIONS_PER_ADDRESS = Key.integer(
+            "maxConnectionsPerAddress",
+            5_000,
+            10,
+            1_000_000,
+            "Connections from one IP address to a ring on this node; more are closed at once. Only when enforcing.");
+    private static final Key<Integer> CONNECTIONS_PER_USER = Key.integer(
+            "maxConnectionsPerUser",
+            10_000,
+            1,
+            1_000_000,
+            "Connections of one user to a ring on this node; requests over further ones are answered SYSTEM_BUSY.");
+    private static final Key<Integer> REQUESTS_PER_USER = Key.integer(
+            "maxRequestsPerUser",
+            1_000_000,
+            1,
+            1_000_000_000,
+            "Requests a second of one user to a ring on this node; more are answered SYSTEM_BUSY.");
+    private static final Key<Long> BYTES_PER_USER = Key.bytes(
+            "maxBytesPerUser",
+            "2GiB",
+            1L << 10,
+            1L << 40,
+            "The same for the bytes a second in the bodies of requests and answers.");
+
+    static final KeyGroup KEYS = new KeyGroup(
+            "Access control",
+            ACCESS_CONTROL,
+            SUPER_USER_FILE,
+            SECOND_ADMIN_KEY_FILE,
+            CONNECTIONS_PER_ADDRESS,
+            CONNECTIONS_PER_USER,
+            REQUESTS_PER_USER,
+            BYTES_PER_USER);
+
+    static SecuritySettings of(Settings values) {
+        return new SecuritySettings(
+                new AccessSettings(
+                        values.get(ACCESS_CONTROL),
+                        values.get(Keys.ADMIN_KEY_FILE).orElse(null),
+                        values.get(SECOND_ADMIN_KEY_FILE).orElse(null)),
+                values.get(SUPER_USER_FILE),
+                new Quotas(
+                        values.get(CONNECTIONS_PER_ADDRESS),
+                        values.get(CONNECTIONS_PER_USER),
+                        values.get(REQUESTS_PER_USER),
+                        values.get(BYTES_PER_USER)));
+    }
+}

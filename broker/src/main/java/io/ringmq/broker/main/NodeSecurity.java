@@ -1,0 +1,66 @@
+package io.ringmq.broker.main;
+
+import io.ringmq.broker.access.AccessControl;
+import io.ringmq.broker.access.Secrets;
+import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.broker.config.SecuritySettings;
+import io.ringmq.namesrv.process.AuditFiles;
+import io.ringmq.remoting.access.AccessSettings;
+import io.ringmq.remoting.access.AddressRange;
+import io.ringmq.remoting.access.AuditLog;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.transport.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of a node's access control, and says what the settings leave open. */
+final class NodeSecurity {
+    private NodeSecurity() {}
+
+    /**
+     * The access control that the settings ask for; null if they ask for none.
+     *
+     * @param closing closes the audit log
+     */
+    static @Nullable AccessControl open(BrokerConfig config, AdminKey key, DataDirectory data, Closing closing)
+            throws IOException {
+        SecuritySettings settings = config.security();
+        if (settings.access().mode() == AccessSettings.Mode.DISABLED) {
+            return null;
+        }
+        Path file = settings.superUserFile().orElse(null);
+        Credentials firstUser = file == null ? null : Credentials.read(file);
+        AuditFiles files = closing.add(new AuditFiles(data.audit(), Clock.systemUTC()));
+        try {
+            return new AccessControl(
+                    settings.access().mode() == AccessSettings.Mode.ENFORCING,
+                    key,
+                    new Secrets(key, new SecureRandom()),
+                    firstUser,
+                    settings.quotas(),
+                    new AuditLog(files::append, Clock.systemUTC()));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("superUserFile " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** What strangers on other machines can do, and how to end it; null if they are kept out. */
+    static @Nullable String warning(BrokerConfig config) {
+        String address = config.network().bindAddress();
+        if (config.security().access().isOpenOn(address)) {
+            return "this node listens on " + address
+                    + " and enforces no access control: whoever reaches it may read, write and"
+                    + " delete. Three lines close it: accessControl=enforcing, adminKeyFile=FILE, superUserFile=FILE (docs/security.md)";
+        }
+        if (config.network().tls().mode() != TlsSettings.Mode.ENFORCING && !AddressRange.isLoopback(address)) {
+            return "this node takes plain text on " + address
+                    + ": its Raft port lets anybody in, and whoever reads a signed"
+                    + " request can repeat it. Set tlsMode=enforcing (docs/security.md)";
+        }
+        return null;
+    }
+}

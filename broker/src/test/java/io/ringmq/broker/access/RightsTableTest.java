@@ -1,0 +1,221 @@
+package io.ringmq.broker.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.namesrv.handler.NameserverGate;
+import io.ringmq.namesrv.handler.NameserverHandlers;
+import io.ringmq.namesrv.kv.KvFile;
+import io.ringmq.namesrv.kv.KvStore;
+import io.ringmq.namesrv.route.LiveRoutes;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.access.Rights;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Gate;
+import io.ringmq.remoting.transport.HandlerTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Takes every request code through the gates of broker and nameserver, and expects what docs/rights.md says. */
+class RightsTableTest {
+    private static final List<String> ACTIONS = List.of("Pub", "Sub", "Create", "Update", "Delete", "Get", "List");
+    private static final List<String> RESOURCES =
+            List.of("Topic:t", "Topic:*", "Group:g", "Group:*", "Cluster:DefaultCluster");
+
+    /** Names topic t and group g wherever some request has them. */
+    private static final Map<String, String> FIELDS = Map.of(
+            "topic",
+            "t",
+            "consumerGroup",
+            "g",
+            "group",
+            "g",
+            "groupName",
+            "g",
+            "srcGroup",
+            "g",
+            "destGroup",
+            "g",
+            "compareGroup",
+            "g");
+
+    private static final byte[] BODY =
+            ("{'topic':'t','consumerGroup':'g','groupName':'g','clientID':'c','clientId':'c','mode':'POP',"
+                            + "'strategyName':'AVG','messageModel':'CLUSTERING','topicList':['t'],'groupNameList':['g'],"
+                            + "'topicConfigList':[{'topicName':'t'}],'groupConfigList':[{'groupName':'g'}],"
+                            + "'mqSet':[{'topic':'t','brokerName':'b','queueId':0}],"
+                            + "'acks':[{'c':'g','t':'t','r':'0','so':0,'q':0,'rq':0,'pt':1,'it':1,'b':'AQ=='}],"
+                            + "'consumerDataSet':[{'groupName':'g','subscriptionDataSet':[{'topic':'t','subString':'*'}]}]}")
+                    .replace('\'', '"')
+                    .getBytes(StandardCharsets.UTF_8);
+
+    private final SecuredRing secured = new SecuredRing();
+    private int users;
+
+    private record Row(String needs, String audit) {}
+
+    /** @param meets whether it has one of the things that a row joins with "and" */
+    private record Persona(String name, UnaryOperator<Command> signer, Predicate<String> meets) {}
+
+    @AfterEach
+    void close() {
+        secured.close();
+    }
+
+    @Test
+    void exactlyWhatIsServedHasARow(@TempDir Path directory) throws IOException {
+        HandlerTable nameserver = NameserverHandlers.table(
+                new LiveRoutes(() -> 0), KvStore.open(new KvFile(directory.resolve("kv"))), Map.of());
+        assertEquals(
+                new TreeSet<>(secured.ring.ring().handlers().codes()),
+                documented("Broker").keySet());
+        assertEquals(new TreeSet<>(nameserver.codes()), documented("Nameserver").keySet());
+        assertEquals(Rights.BROKER.codes(), documented("Broker").keySet());
+        assertEquals(Rights.NAMESERVER.codes(), documented("Nameserver").keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Broker", "Nameserver"})
+    void everyCodeAsNobodyPublisherSubscriberAndAdministrator(String server) throws IOException {
+        Map<Integer, Row> rows = documented(server);
+        Gate gate = gate(server);
+        for (Persona persona : List.of(
+                new Persona("nobody", request -> request, "nothing"::equals),
+                new Persona("a wrong key", Credentials.of("root", "guessed")::sign, "nothing"::equals),
+                user(List.of("Pub Topic:t")),
+                user(List.of("Sub Topic:t", "Sub Group:g")),
+                new Persona("administrator", SecuredRing.ROOT::sign, need -> !need.equals("the admin key")),
+                keyHolder())) {
+            IntStream.concat(IntStream.rangeClosed(0, 65_535), IntStream.rangeClosed(200_000, 200_200))
+                    .forEach(code -> compare(gate, persona, code, rows.get(code)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Broker", "Nameserver"})
+    void everyRowWithEachRightAndEachPairOfThem(String server) throws IOException {
+        List<Persona> personas =
+                new ArrayList<>(List.of(user(List.of("All Topic:other", "All Group:other", "All Cluster:other"))));
+        for (String action : ACTIONS) {
+            RESOURCES.forEach(resource -> personas.add(user(List.of(action + " " + resource))));
+            ACTIONS.forEach(other -> personas.add(user(List.of(action + " Topic:t", other + " Group:g"))));
+        }
+        Gate gate = gate(server);
+        documented(server).forEach((code, row) -> personas.forEach(persona -> compare(gate, persona, code, row)));
+    }
+
+    private void compare(Gate gate, Persona persona, int code, @Nullable Row row) {
+        secured.audit.clear();
+        Command answer =
+                pass(gate, persona.signer.apply(Command.request(code, FIELDS).withBody(BODY)), secured.ring.connection);
+        Supplier<String> what = () -> "code " + code + " as " + persona.name + ": " + answer.remark();
+        if (row == null) {
+            assertEquals(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, answer.code(), what);
+        } else if (Stream.of(row.needs.split(" and ")).allMatch(persona.meets)) {
+            assertEquals(ResponseCode.SUCCESS, answer.code(), what);
+            assertEquals(
+                    row.audit.toUpperCase(Locale.ROOT),
+                    secured.audit.isEmpty() ? "" : secured.lastAudited().split(" ")[0],
+                    what);
+        } else {
+            assertEquals(ResponseCode.NO_PERMISSION, answer.code(), what);
+        }
+    }
+
+    private static Command pass(Gate gate, Command request, FakeConnection from) {
+        return SecuredRing.through(
+                        gate,
+                        request,
+                        from,
+                        (admitted, responder) -> responder.reply(admitted.reply(ResponseCode.SUCCESS, null)))
+                .answer();
+    }
+
+    private Gate gate(String server) {
+        if (server.equals("Broker")) {
+            return secured.gate();
+        }
+        Gate gate = new NameserverGate(TestRing.ADMIN_KEY, true, secured.control.audit(), secured.ring.timer);
+        Command change = SecuredRing.ROOT.sign(Command.request(RequestCode.PUT_KV_CONFIG, Map.of()));
+        assertEquals(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                pass(gate, change, secured.ring.connection).code(),
+                "without a broker");
+        FakeConnection broker = new FakeConnection(1);
+        HandlerTable questions = secured.node().questions();
+        broker.client = question -> {
+            Reply reply = new Reply(broker);
+            Objects.requireNonNull(questions.find(question.code())).handler().handle(question, reply);
+            return CompletableFuture.completedFuture(reply.answer());
+        };
+        // The second is asked first, and answers nothing.
+        for (FakeConnection registering : List.of(broker, new FakeConnection(2))) {
+            pass(gate, secured.node().sign(Command.request(RequestCode.REGISTER_BROKER, Map.of())), registering);
+        }
+        return gate;
+    }
+
+    private Persona keyHolder() {
+        return new Persona(
+                "the admin key",
+                request -> TestRing.ADMIN_KEY.sign(request, secured.ring.timer.millis(), 1),
+                need -> true);
+    }
+
+    private Persona user(List<String> grants) {
+        Credentials credentials = secured.user(
+                "u" + users++, grants.stream().map(grant -> "Allow " + grant).toArray(String[]::new));
+        return new Persona(grants.toString(), credentials::sign, need -> {
+            String[] parts = need.split(" on ");
+            return parts.length == 1
+                    ? need.equals("nothing") || need.equals("a user")
+                    : Stream.of(parts[0].split(" or "))
+                            .anyMatch(action ->
+                                    grants.stream().anyMatch(grant -> grant.startsWith(action + " " + parts[1])));
+        });
+    }
+
+    private static Map<Integer, Row> documented(String server) throws IOException {
+        String section = Files.readString(Path.of("../docs/rights.md"))
+                .split("\n## " + server + "\n")[1]
+                .split("\n## ")[0];
+        Map<Integer, Row> rows = new TreeMap<>();
+        section.lines()
+                .filter(line -> line.matches("\\| \\d.*"))
+                .map(line -> line.split("\\|"))
+                .forEach(cells -> {
+                    for (String code : cells[1].split(",")) {
+                        assertNull(
+                                rows.put(Integer.valueOf(code.strip()), new Row(cells[3].strip(), cells[4].strip())),
+                                code);
+                    }
+                });
+        return rows;
+    }
+}

@@ -1,0 +1,286 @@
+package io.ringmq.broker.access;
+
+import static io.ringmq.broker.access.SecuredRing.ROOT;
+import static io.ringmq.broker.access.SecuredRing.send;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.config.SecuritySettings;
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.access.Caller;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
+import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
+import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
+import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
+import io.ringmq.remoting.header.TransactionHeaders.EndTransactionHeader;
+import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RingGateTest {
+    private SecuredRing secured = new SecuredRing();
+
+    @AfterEach
+    void close() {
+        secured.close();
+    }
+
+    private void reopen(boolean enforcing, SecuritySettings.Quotas quotas) {
+        secured.close();
+        secured = new SecuredRing(enforcing, quotas);
+    }
+
+    private void assertRefused(Command request, int code, String remark) {
+        String said = String.valueOf(secured.ask(request).answer(code).remark());
+        assertTrue(said.contains(remark), said);
+    }
+
+    private SendMessageResponseHeader stored(String topic, String properties) {
+        return SendMessageResponseHeader.parse(
+                secured.ask(ROOT.sign(send(topic, properties))).answer(ResponseCode.SUCCESS));
+    }
+
+    @Test
+    void eachSideHearsWhatItMayKnow() {
+        Credentials shop = secured.user("shop");
+        assertRefused(send("t", ""), ResponseCode.NO_PERMISSION, "not signed");
+        assertRefused(shop.sign(send("t", "")), ResponseCode.NO_PERMISSION, "lacks the right Pub on Topic:t");
+        secured.change(RequestCode.AUTH_UPDATE_USER, new UserBody("shop", null, null, "disable"));
+        assertRefused(shop.sign(send("t", "")), ResponseCode.NO_PERMISSION, "is disabled");
+        Command wrong = secured.ask(Credentials.of("shop", "guessed").sign(send("t", "")))
+                .answer(ResponseCode.NO_PERMISSION);
+        assertTrue(secured.lastAudited().contains("wrong secret for user shop"));
+        Command swapped = secured.ask(Credentials.of(shop.secretKey(), "shop").sign(send("t", "")))
+                .answer(ResponseCode.NO_PERMISSION);
+        assertEquals(wrong.remark(), swapped.remark());
+        assertFalse(secured.audit.toString().contains("secret-of"), secured.audit::toString);
+    }
+
+    @Test
+    void theTopicThatIsCheckedIsTheOneThatIsWritten() {
+        Credentials shop = secured.user("shop", "Allow Pub Topic:t");
+        secured.ring.createTopic("private", 1);
+        assertRefused(
+                shop.sign(send("private", "").withField("topic", "t")), ResponseCode.NO_PERMISSION, "Topic:private");
+        for (String delay : List.of("DELAY", "TIMER_DELAY_SEC")) {
+            secured.ask(shop.sign(send("t", "REAL_TOPIC\1private\2REAL_TOPIC\1private\2" + delay + "\1" + "1\2")))
+                    .answer(ResponseCode.SUCCESS);
+        }
+        secured.ring.timer.advance(5_000);
+        assertEquals(2, secured.ring.view().maxOffset("t", 0));
+        assertEquals(0, secured.ring.view().maxOffset("private", 0));
+    }
+
+    @Test
+    void aRetryTopicBelongsToItsGroup() {
+        Credentials reader = secured.user("reader", "Allow Sub Group:cg", "Allow All Topic:*");
+        assertEquals(ResponseCode.SUCCESS, secured.sendAs(reader, "%RETRY%cg"));
+        for (String foreign : List.of("%RETRY%other", "%RETRY%cg_t", "%RETRY%other+t")) {
+            assertEquals(ResponseCode.NO_PERMISSION, secured.sendAs(reader, foreign));
+            assertRefused(
+                    reader.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader(foreign, 0, "*"))),
+                    ResponseCode.NO_PERMISSION,
+                    "Sub on Group:");
+        }
+    }
+
+    @Test
+    void aPositionIsNoWayIntoAnotherTopic() {
+        Credentials reader = secured.user("reader", "Allow Sub Group:cg", "Allow Sub Topic:t");
+        for (int code : List.of(
+                RequestCode.VIEW_MESSAGE_BY_ID,
+                RequestCode.CONSUMER_SEND_MSG_BACK,
+                RequestCode.CONSUME_MESSAGE_DIRECTLY)) {
+            assertRefused(reader.sign(about(code, stored("private", ""))), ResponseCode.NO_PERMISSION, "Topic:private");
+            assertNotEquals(
+                    ResponseCode.NO_PERMISSION,
+                    secured.ask(reader.sign(about(code, stored("t", ""))))
+                            .answer()
+                            .code());
+        }
+    }
+
+    private static Command about(int code, SendMessageResponseHeader message) {
+        String offset = Long.toString(MessageIds.decode(message.messageId()).physicalOffset());
+        return Command.request(
+                code,
+                Map.of(
+                        "topic",
+                        "t",
+                        "group",
+                        "cg",
+                        "consumerGroup",
+                        "cg",
+                        "delayLevel",
+                        "0",
+                        "offset",
+                        offset,
+                        "msgId",
+                        message.messageId()));
+    }
+
+    @Test
+    void onlyPublishersOfItsTopicHearOfATransactionAndEndIt() {
+        Credentials shop = secured.user("shop", "Allow Pub Topic:t");
+        Credentials other = secured.user("other", "Allow Pub Topic:own");
+        HeartbeatBody first = new HeartbeatBody("a", List.of(new ProducerData("pg")), List.of(), 0, false);
+        FakeConnection others = connect(other, first);
+        FakeConnection shops = connect(shop, new HeartbeatBody("b", first.producers(), List.of(), 0, false));
+        SendMessageResponseHeader half = stored("t", "TRAN_MSG\1true\2PGROUP\1pg\2UNIQ_KEY\1u\2");
+        secured.ring.timer.advance(100_000);
+        assertTrue(shops.sent.size() > 1);
+        assertEquals(List.of(), others.sent);
+        long offset = MessageIds.decode(half.messageId()).physicalOffset();
+        Command end = Command.request(
+                RequestCode.END_TRANSACTION,
+                new EndTransactionHeader("own", "pg", half.queueOffset(), offset, 8, false, "u", "u"));
+        assertRefused(other.sign(end), ResponseCode.NO_PERMISSION, "Pub on Topic:t");
+        secured.ask(shop.sign(end)).answer(ResponseCode.SUCCESS);
+    }
+
+    private FakeConnection connect(Credentials user, HeartbeatBody heartbeat) {
+        FakeConnection connection = new FakeConnection(heartbeat.clientId().charAt(0));
+        secured.ask(
+                        user.sign(Command.request(RequestCode.HEART_BEAT, Map.of())
+                                .withBody(heartbeat.encode())),
+                        connection)
+                .answer(ResponseCode.SUCCESS);
+        return connection;
+    }
+
+    @Test
+    void aConsumerDoesNotGetTheSignatureOfWhoeverAsksAboutIt() {
+        FakeConnection consumer = connect(
+                ROOT,
+                new HeartbeatBody(
+                        "c", List.of(), List.of(new ConsumerData("cg", null, null, null, List.of(), false)), 0, false));
+        consumer.client = request -> CompletableFuture.completedFuture(
+                request.reply(ResponseCode.SUCCESS, null).withFields(request.fields()));
+        Map<String, String> fields = Map.of("consumerGroup", "cg", "clientId", "c", "jstackEnable", "false");
+        assertEquals(
+                fields,
+                secured.ask(ROOT.sign(Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO, fields)))
+                        .answer(ResponseCode.SUCCESS)
+                        .fields());
+    }
+
+    @Test
+    void aPullThatWaitsLosesItsRightToo() {
+        secured.ring.createTopic("t", 1);
+        Credentials reader = secured.user("reader", "Allow Sub *");
+        Reply waiting = secured.ask(
+                reader.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.waitingPull("t", 0, "*", 20_000))));
+        waiting.assertPending();
+        secured.grant("reader", "Deny Sub Topic:t");
+        stored("t", "");
+        assertFalse(waiting.answer(ResponseCode.NO_PERMISSION).body().hasRemaining());
+    }
+
+    @Test
+    void onlyANodeCanSpeakForAnotherAddress() {
+        Credentials shop = secured.user("shop", "Allow Pub Topic:t 192.0.2.0/24");
+        Caller elsewhere = new Caller("shop", "192.0.2.7", null);
+        assertRefused(shop.sign(elsewhere.stamp(send("t", ""))), ResponseCode.NO_PERMISSION, "at 127.0.0.1");
+        assertRefused(
+                secured.node().sign(elsewhere.stamp(send("private", ""))), ResponseCode.NO_PERMISSION, "at 192.0.2.7");
+        assertRefused(
+                secured.node().sign(elsewhere.stamp(Command.request(RequestCode.TAKE_SNAPSHOT, Map.of()))),
+                ResponseCode.NO_PERMISSION,
+                "super user");
+        assertRefused(
+                AdminKey.of("x".repeat(32)).sign(send("t", ""), secured.ring.timer.millis(), 1),
+                ResponseCode.NO_PERMISSION,
+                "admin key");
+        Command relayed = secured.node().sign(elsewhere.stamp(send("t", "")));
+        secured.ask(relayed).answer(ResponseCode.SUCCESS);
+        secured.ring.timer.advance(16 * 60_000);
+        assertRefused(relayed, ResponseCode.NO_PERMISSION, "set the clocks");
+    }
+
+    @Test
+    void permissiveServesAndAuditsButGuardsTheUsers() {
+        reopen(false, SecuredRing.GENEROUS);
+        secured.ask(send("t", "")).answer(ResponseCode.SUCCESS);
+        assertTrue(secured.lastAudited().contains("tolerated"));
+        assertRefused(Command.request(RequestCode.AUTH_LIST_USER, Map.of()), ResponseCode.NO_PERMISSION, "not signed");
+        assertRefused(Command.request(RequestCode.TAKE_SNAPSHOT, Map.of()), ResponseCode.NO_PERMISSION, "admin key");
+    }
+
+    @Test
+    void ratesAreEachUsersOwnAndComeBack() {
+        reopen(true, new SecuritySettings.Quotas(10, 10, 5, 1_024));
+        Credentials shop = secured.user("shop", "Allow All *");
+        assertEquals(List.of(0, 0), List.of(secured.sendAs(shop, "t"), secured.sendAs(shop, "t")));
+        assertRefused(shop.sign(send("t", "")), ResponseCode.SYSTEM_BUSY, "maxBytesPerUser");
+        assertEquals(ResponseCode.SUCCESS, secured.sendAs(ROOT, "t"));
+        secured.ring.timer.advance(2_000);
+        Command pull = shop.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*")));
+        secured.ask(pull).answer(ResponseCode.SUCCESS);
+        for (int i = 0; i < 4; i++) {
+            assertRefused(pull, ResponseCode.SYSTEM_BUSY, "maxBytesPerUser");
+        }
+        assertRefused(pull, ResponseCode.SYSTEM_BUSY, "maxRequestsPerUser");
+    }
+
+    @Test
+    void aClosedConnectionMakesRoomForAnother() {
+        reopen(true, new SecuritySettings.Quotas(10, 1, 100, 1 << 20));
+        FakeConnection first = new FakeConnection(1);
+        secured.ask(ROOT.sign(send("t", "")), first).answer(ResponseCode.SUCCESS);
+        assertRefused(ROOT.sign(send("t", "")), ResponseCode.SYSTEM_BUSY, "maxConnectionsPerUser");
+        secured.ring.ring().connectionListener().closed(first);
+        assertEquals(ResponseCode.SUCCESS, secured.sendAs(ROOT, "t"));
+    }
+
+    @Test
+    void aStrangerWritesLittleToTheAuditLog() {
+        secured.audit.clear();
+        Command oversized = send("t", "")
+                .withField("AccessKey", "\"\n".repeat(200_000))
+                .withField("Signature", "s".repeat(400_000));
+        for (int i = 0; i < 1_000; i++) {
+            secured.ask(oversized).answer(ResponseCode.NO_PERMISSION);
+        }
+        assertEquals(100, secured.audit.size());
+        assertTrue(secured.audit.stream().allMatch(line -> line.length() < 400 && !line.contains("\n")));
+        secured.auditClock.advance(1_000);
+        secured.ask(oversized);
+        assertTrue(secured.lastAudited().contains("\"suppressed\":\"900\""));
+        assertEquals(1_001, secured.node().refusals().get("bad_credentials"));
+    }
+
+    @Test
+    void aLoginEndsWithItsSecretAndGuessesAreSlowedDown() {
+        Credentials viewer = secured.user("viewer", "Allow Get,List *");
+        NodeAccess node = secured.node();
+        InetAddress from = InetAddress.getLoopbackAddress();
+        NodeAccess.Login login = Objects.requireNonNull(node.login("viewer", viewer.secretKey(), from));
+        assertEquals(
+                List.of(true, false, false), List.of(node.isValid(login), node.mayChange(login), node.isSuper(login)));
+        secured.change(RequestCode.AUTH_UPDATE_USER, new UserBody("viewer", "another-secret", null, null));
+        assertFalse(node.isValid(login));
+        for (int i = 0; i < 10; i++) {
+            assertNull(node.login("viewer", "", from));
+        }
+        assertNull(node.login("viewer", "another-secret", from));
+        secured.ring.timer.advance(5_001);
+        assertNotNull(node.login("viewer", "another-secret", from));
+    }
+}

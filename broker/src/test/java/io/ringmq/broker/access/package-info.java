@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.access;
+
+import org.jspecify.annotations.NullMarked;
