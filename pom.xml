@@ -17,6 +17,7 @@
 
   <modules>
     <module>remoting</module>
+    <module>http</module>
     <module>store</module>
     <module>raft</module>
     <module>broker</module>
@@ -61,6 +62,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jackson.version>2.22.4</jackson.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
     <lz4.version>1.10.3</lz4.version>
     <zstd.version>1.5.7-9</zstd.version>
@@ -107,6 +109,7 @@
         <type>pom</type><scope>import</scope>
       </dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><version>${project.version}</version></dependency>
@@ -141,6 +144,8 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <!-- The maintained successor of org.lz4:lz4-java, under its package names. -->
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>

@@ -58,6 +58,8 @@ class ArchitectureTest {
                 .consideringOnlyDependenciesInLayers()
                 .layer("remoting")
                 .definedBy("io.ringmq.remoting..")
+                .layer("http")
+                .definedBy("io.ringmq.http..")
                 .layer("store")
                 .definedBy("io.ringmq.store..")
                 .layer("raft")
@@ -78,8 +80,10 @@ class ArchitectureTest {
                 .mayNotAccessAnyLayer()
                 .whereLayer("raft")
                 .mayOnlyAccessLayers("store")
-                .whereLayer("namesrv")
+                .whereLayer("http")
                 .mayOnlyAccessLayers("remoting")
+                .whereLayer("namesrv")
+                .mayOnlyAccessLayers("http", "remoting")
                 .whereLayer("client")
                 .mayOnlyAccessLayers("remoting")
                 .whereLayer("examples")
@@ -87,7 +91,7 @@ class ArchitectureTest {
                 .whereLayer("raft-admin")
                 .mayOnlyAccessLayers("remoting")
                 .whereLayer("broker")
-                .mayOnlyAccessLayers("raft", "store", "namesrv", "remoting")
+                .mayOnlyAccessLayers("raft", "store", "namesrv", "http", "remoting")
                 .as("modules depend along the arrows of ARCHITECTURE.md");
     }
 
@@ -130,11 +134,11 @@ class ArchitectureTest {
     private static ArchRule nettyStaysInTransports() {
         return noClasses()
                 .that()
-                .resideOutsideOfPackages("io.ringmq.remoting..", "io.ringmq.raft..")
+                .resideOutsideOfPackages("io.ringmq.remoting..", "io.ringmq.raft..", "io.ringmq.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
-                .as("only the two transports know Netty; use io.ringmq.remoting.transport");
+                .as("only the transports know Netty; use io.ringmq.remoting.transport");
     }
 
     private static ArchRule innerWorksOfTheSdkStayInside() {

@@ -103,7 +103,7 @@ public final class ClusterCommand {
                     Map<String, String> brokerKeys) {
         ClusterSpec spec = new ClusterSpec(
                 location.dir, namesrvPort, basePort, rings, flush, heap, brokerKeys == null ? Map.of() : brokerKeys);
-        try (LocalCluster cluster = LocalCluster.start(spec, Distribution.fromSystemProperty(), await)) {
+        try (LocalCluster cluster = LocalCluster.start(spec.withHttp(), Distribution.fromSystemProperty(), await)) {
             cluster.awaitAllRegistered();
             cluster.spreadLeaders();
             cluster.status().forEach(out::println);

@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
  * port of                     is
  * nameserver                  namesrvPort
  * node i, Raft                basePort + 100 i
+ * node i, HTTP                basePort + 100 i + 1
+ * nameserver, HTTP            basePort + 2
  * node i, clients of ring r   basePort + 100 i + 11 + 10 r
  * </pre>
  *
@@ -32,7 +34,8 @@ import java.util.stream.IntStream;
  * @param ringNames 1 to 9; ring-0, ring-1, ... unless said otherwise
  * @param flush sync or async
  * @param heap of a broker, as -Xmx takes it
- * @param brokerKeys keys of the brokers' properties files beyond, or instead of, those this class sets
+ * @param brokerKeys keys of the brokers' properties files beyond, or instead of, those this class sets; httpPort=auto
+ *     gives each process the port of the table
  * @param placement where the processes run; loopback unless said otherwise
  */
 public record ClusterSpec(
@@ -57,6 +60,8 @@ public record ClusterSpec(
     private static final int MAX_BASE_PORT = MAX_PORT - (NODES + JOINERS) * PORTS_PER_NODE;
     private static final String FILE = "cluster.properties";
     private static final String BROKER_PREFIX = "broker.";
+    private static final String HTTP_PORT = "httpPort";
+    private static final String OWN_HTTP_PORT = "auto";
     private static final int ADMIN_KEY_BYTES = 32;
     private static final Set<PosixFilePermission> OWNER_ONLY =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -126,6 +131,32 @@ public record ClusterSpec(
         Map<String, String> keys = new TreeMap<>(brokerKeys);
         keys.put(key, value);
         return new ClusterSpec(dir, namesrvPort, basePort, ringNames, flush, heap, keys, placement);
+    }
+
+    /** A copy whose processes serve HTTP, unless the brokers' keys say otherwise. */
+    public ClusterSpec withHttp() {
+        return brokerKeys.containsKey(HTTP_PORT) ? this : withBrokerKey(HTTP_PORT, OWN_HTTP_PORT);
+    }
+
+    /** Whether the processes serve HTTP on the ports of the table. */
+    public boolean hasHttp() {
+        return OWN_HTTP_PORT.equals(brokerKeys.get(HTTP_PORT));
+    }
+
+    public int httpPort(int node) {
+        return raftPort(node) + 1;
+    }
+
+    public String httpAddress(int node) {
+        return placement.hostOf(node) + ":" + httpPort(node);
+    }
+
+    public int namesrvHttpPort() {
+        return basePort + 2;
+    }
+
+    public String namesrvHttpAddress() {
+        return placement.namesrvHost() + ":" + namesrvHttpPort();
     }
 
     /** A copy whose processes run elsewhere. */
@@ -214,6 +245,7 @@ public record ClusterSpec(
         keys.put("autoCreateSubscriptionGroup", "true");
         keys.put("segmentBytes", "64MiB");
         brokerKeys.forEach((key, value) -> keys.put(key, value.replace("{node}", nodeName(node))));
+        keys.replace(HTTP_PORT, OWN_HTTP_PORT, Integer.toString(httpPort(node)));
         return keys.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue() + "\n")
                 .collect(Collectors.joining());

@@ -419,6 +419,7 @@ public final class LocalCluster implements AutoCloseable {
                 lines.add("  " + NodeStatus.describe(this, node, ring));
             }
         }
+        lines.addAll(NodeStatus.httpAddresses(spec));
         return lines;
     }
 

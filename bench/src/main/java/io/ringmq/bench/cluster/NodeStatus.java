@@ -2,6 +2,7 @@ package io.ringmq.bench.cluster;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** One line about one replica. */
 final class NodeStatus {
@@ -35,5 +36,19 @@ final class NodeStatus {
             }
         }
         return line.toString();
+    }
+
+    /** Where the cluster serves HTTP, if it does. */
+    static List<String> httpAddresses(ClusterSpec spec) {
+        if (!spec.hasHttp()) {
+            return List.of();
+        }
+        String scheme = "enforcing".equalsIgnoreCase(spec.brokerKeys().get("tlsMode")) ? "https://" : "http://";
+        List<String> nodes = IntStream.range(0, ClusterSpec.NODES)
+                .mapToObj(node -> scheme + spec.httpAddress(node))
+                .toList();
+        return List.of(
+                "console, /metrics, /health: " + String.join(" ", nodes),
+                "/metrics, /health of the nameserver: http://" + spec.namesrvHttpAddress());
     }
 }

@@ -37,11 +37,17 @@ public final class Ports {
     static void requireFree(ClusterSpec spec, Collection<String> processes) {
         if (processes.contains("namesrv")) {
             requireFree(spec.namesrvPort(), "nameserver", "--namesrv-port");
+            if (spec.hasHttp()) {
+                requireFree(spec.namesrvHttpPort(), "HTTP of the nameserver", "--base-port");
+            }
         }
         for (int node = 0; node < ClusterSpec.NODES; node++) {
             String name = spec.nodeName(node);
             if (processes.contains(name)) {
                 requireFree(spec.raftPort(node), "Raft of " + name, "--base-port");
+                if (spec.hasHttp()) {
+                    requireFree(spec.httpPort(node), "HTTP of " + name, "--base-port");
+                }
                 for (int ring = 0; ring < spec.rings(); ring++) {
                     requireFree(
                             spec.clientPort(node, ring),
@@ -98,9 +104,9 @@ public final class Ports {
     }
 
     private static boolean allFree(ClusterSpec spec) {
-        boolean free = isFree(spec.namesrvPort());
+        boolean free = isFree(spec.namesrvPort()) && isFree(spec.namesrvHttpPort());
         for (int node = 0; node < ClusterSpec.NODES; node++) {
-            free &= isFree(spec.raftPort(node));
+            free &= isFree(spec.raftPort(node)) && isFree(spec.httpPort(node));
             for (int ring = 0; ring < spec.rings(); ring++) {
                 free &= isFree(spec.clientPort(node, ring));
             }

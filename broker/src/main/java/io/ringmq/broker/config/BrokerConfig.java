@@ -19,6 +19,7 @@ import java.util.function.Function;
  * @param network addresses, threads and bounds of the network
  * @param storage durability and disk
  * @param raft elections and batching
+ * @param monitoring what operators see
  * @param service what clients may do
  * @param security who gets in
  */
@@ -27,6 +28,7 @@ public record BrokerConfig(
         NetworkSettings network,
         StorageSettings storage,
         RaftSettings raft,
+        MonitoringSettings monitoring,
         ServiceSettings service,
         SecuritySettings security) {
 
@@ -72,10 +74,12 @@ public record BrokerConfig(
         Settings values = Settings.read(source, Keys.ALL, lines, known);
         NodeSettings node = NodeSettings.of(values);
         StorageSettings storage = StorageSettings.of(values);
+        MonitoringSettings monitoring = MonitoringSettings.of(values);
         List<String> problems = new ArrayList<>();
         node.problem().ifPresent(problems::add);
         storage.retention().ratios().problem().ifPresent(problems::add);
         if (problems.isEmpty()) {
+            monitoring.problem(node).ifPresent(problems::add);
             NetworkSettings.problem(values, node.bootstrap().members(), node.self())
                     .ifPresent(problems::add);
         }
@@ -87,6 +91,7 @@ public record BrokerConfig(
                 NetworkSettings.of(values, node.self()),
                 storage,
                 RaftSettings.of(values),
+                monitoring,
                 ServiceSettings.of(values),
                 SecuritySettings.of(values));
     }

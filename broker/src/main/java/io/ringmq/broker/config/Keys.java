@@ -72,7 +72,24 @@ final class Keys {
             "a port, or none",
             "With a port this process is a nameserver, too, and listens there on bindAddress; namesrvAddr has to name it, on every"
                     + " node. With none, nameservers are processes of their own.",
-            text -> text.equalsIgnoreCase("none") ? OptionalInt.empty() : OptionalInt.of(Ports.parse(text)));
+            Ports::parseOrNone);
+    static final Key<OptionalInt> HTTP_PORT = Key.plain(
+            "httpPort",
+            "none",
+            "a port, or none",
+            "Serves metrics, health and the console on bindAddress, with TLS as tlsMode says. 5557 is the usual one.",
+            Ports::parseOrNone);
+    static final Key<String> ZONE = Key.text(
+            "zone",
+            "none",
+            "a name, or none",
+            "The availability zone or rack of this node, for metrics and the console. It changes no behaviour.");
+    static final Key<Integer> METRICS_MAX_NAMES = Key.integer(
+            "metricsMaxNames",
+            100,
+            0,
+            20_000,
+            "Topics, groups, or pairs of both that get a series of their own in each metric of a ring; the others are summed.");
 
     static final Key<Optional<Path>> ADMIN_KEY_FILE = Key.file(
             "adminKeyFile",
@@ -347,6 +364,7 @@ final class Keys {
             new KeyGroup(
                     "TLS", TLS_MODE, TLS_CERTIFICATE, TLS_KEY, TLS_TRUSTED, TLS_CLIENT_CERTIFICATES, TLS_BETWEEN_NODES),
             SecuritySettings.KEYS,
+            new KeyGroup("Monitoring", HTTP_PORT, ZONE, METRICS_MAX_NAMES),
             new KeyGroup(
                     "Topics, groups and messages",
                     MAX_MESSAGE_BYTES,

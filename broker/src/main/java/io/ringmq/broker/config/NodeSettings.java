@@ -61,7 +61,7 @@ public record NodeSettings(
     }
 
     /** Whether the node listens on a port for its rings. */
-    private boolean isUsed(int port) {
+    boolean isUsed(int port) {
         return self().port() == port || rings.stream().anyMatch(ring -> ring.port() == port);
     }
 

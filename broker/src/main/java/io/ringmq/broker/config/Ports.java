@@ -1,5 +1,7 @@
 package io.ringmq.broker.config;
 
+import java.util.OptionalInt;
+
 /** TCP port numbers in the settings. */
 final class Ports {
     private Ports() {}
@@ -14,5 +16,9 @@ final class Ports {
             throw new IllegalArgumentException("'" + text + "' is not a port number", e);
         }
         throw new IllegalArgumentException("port " + text + " is outside 1 to 65535");
+    }
+
+    static OptionalInt parseOrNone(String text) {
+        return text.equalsIgnoreCase("none") ? OptionalInt.empty() : OptionalInt.of(parse(text));
     }
 }

@@ -58,7 +58,7 @@ public final class BrokerMain implements Callable<Integer> {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException) {
                 return String.valueOf(cause.getMessage()).contains("in use")
-                        ? "; stop the process that has this port, or write another one in rings, members or embeddedNamesrvPort"
+                        ? "; stop the process that has this port, or write another one in rings, members, httpPort or embeddedNamesrvPort"
                         : "; bindAddress must be an address of this host, 0.0.0.0 is all of them";
             }
         }

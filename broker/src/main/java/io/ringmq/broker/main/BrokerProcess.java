@@ -10,6 +10,7 @@ import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.ScheduledTimer;
 import io.ringmq.broker.retention.Retention;
 import io.ringmq.broker.scrub.Scrubber;
+import io.ringmq.http.HttpServer;
 import io.ringmq.namesrv.main.Nameserver;
 import io.ringmq.namesrv.main.NameserverConfig;
 import io.ringmq.raft.Guards;
@@ -37,6 +38,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,6 +102,7 @@ public final class BrokerProcess implements AutoCloseable {
         TlsFiles certificates = certificates();
         ServerTls tls = config.network().tls().server(certificates);
         RaftTls raftTls = new RaftPortTls(config.network(), config.node()).of(certificates);
+        HttpServer http = openHttp(tls);
         openNameserver(data);
         DiskSpace space = new DiskSpace(
                 data::usage,
@@ -132,6 +135,9 @@ public final class BrokerProcess implements AutoCloseable {
                         new RaftPeer(self.host(), self.port()), config.network().bindAddress())
                 .withGuards(Guards.defaults().withUnfit(space::closedBecause).withBootId(BootId.read()))
                 .withTls(raftTls)));
+        if (http != null) {
+            LOG.info("HTTP on port {}", http.start());
+        }
         RingHosting hosting = new RingHosting(
                 config, data, host, loops, new Services(timer, remoting, space, maintenance, admin, tls));
         for (RingEndpoint endpoint : config.node().rings()) {
@@ -165,6 +171,16 @@ public final class BrokerProcess implements AutoCloseable {
                 () -> rings.stream().flatMap(RingSlot::gate).toList(),
                 Clock.systemUTC(),
                 new Random());
+    }
+
+    /** Null without a port. It opens before the rings, whose recovery may take long, and closes after them. */
+    private @Nullable HttpServer openHttp(@Nullable ServerTls tls) throws IOException {
+        OptionalInt port = config.monitoring().httpPort();
+        if (port.isEmpty()) {
+            return null;
+        }
+        return closing.add(
+                new HttpServer(HttpServer.Options.defaults(config.network().bindAddress(), port.getAsInt()), tls));
     }
 
     private @Nullable TlsFiles certificates() throws IOException {

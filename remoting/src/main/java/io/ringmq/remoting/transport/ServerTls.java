@@ -1,5 +1,6 @@
 package io.ringmq.remoting.transport;
 
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.ringmq.remoting.tls.TlsFiles;
 import javax.net.ssl.SSLEngine;
@@ -15,6 +16,15 @@ public record ServerTls(TlsFiles files, boolean required, boolean clientCertific
     static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+
+    /**
+     * The first handler of a new connection, also of another protocol: it lets TLS in, and plain text unless TLS is required.
+     *
+     * @param failures is told of the failed handshakes of a server
+     */
+    public ChannelHandler detector(ThrottledLog failures) {
+        return new TlsDetector(this, failures);
+    }
 
     SslHandler handler() {
         SSLEngine engine = files.context().createSSLEngine();
