@@ -3,12 +3,19 @@ package io.ringmq.client.call;
 import io.ringmq.client.TlsOptions;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.internal.Internal;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.transport.ClientOptions;
 import io.ringmq.remoting.transport.ClientTls;
+import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RemotingClient;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What each builder is told first, where the cluster is and the name of a group, and what follows from it. For one thread. */
@@ -17,6 +24,7 @@ public final class ClientBootstrap {
     private List<String> nameservers = List.of();
     private @Nullable String group;
     private @Nullable ClientTls tls;
+    private UnaryOperator<Command> signer = UnaryOperator.identity();
 
     /**
      * All nameservers of the cluster as {@code host:port}, separated by semicolons or commas; the port is 9876 unless given.
@@ -34,6 +42,11 @@ public final class ClientBootstrap {
      */
     public void tls(TlsOptions options) {
         tls = Arguments.given("tls", options).open();
+    }
+
+    /** Signs every request with what the supplier gives at that moment. */
+    public void credentials(Supplier<Credentials> current) {
+        signer = new Signer(Arguments.given("credentials", current));
     }
 
     /**
@@ -69,8 +82,8 @@ public final class ClientBootstrap {
         return new ClientNetwork(
                 kind + "-" + group(),
                 required(nameservers.isEmpty() ? null : nameservers, "nameservers(addresses)"),
-                handlers,
-                tls,
+                loops -> new RemotingClient(
+                        ClientOptions.defaults(), handlers, loops, ConnectionListener.NONE, tls, signer),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 () -> ThreadLocalRandom.current().nextDouble());
     }

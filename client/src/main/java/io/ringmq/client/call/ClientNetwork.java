@@ -6,6 +6,7 @@ import io.ringmq.client.route.Routes;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.ClientOptions;
 import io.ringmq.remoting.transport.ClientTls;
 import io.ringmq.remoting.transport.ConnectionListener;
@@ -15,13 +16,16 @@ import io.ringmq.remoting.transport.RemotingClient;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +42,8 @@ public final class ClientNetwork implements AutoCloseable {
     private final RemotingClient client;
     private final ScheduledExecutorService timer;
     private final LeaderCalls calls;
+    /** Addresses whose refusal has been logged; no more than there are brokers. */
+    private final Set<String> refusing = ConcurrentHashMap.newKeySet();
 
     /**
      * Opens no connection yet.
@@ -61,8 +67,23 @@ public final class ClientNetwork implements AutoCloseable {
             @Nullable ClientTls tls,
             LongSupplier nowMs,
             DoubleSupplier random) {
+        this(
+                name,
+                nameservers,
+                own -> new RemotingClient(ClientOptions.defaults(), handlers, own, ConnectionListener.NONE, tls),
+                nowMs,
+                random);
+    }
+
+    /** @param connections makes the client on the network's I/O thread */
+    ClientNetwork(
+            String name,
+            List<String> nameservers,
+            Function<EventLoops, RemotingClient> connections,
+            LongSupplier nowMs,
+            DoubleSupplier random) {
         loops = new EventLoops(name, 1);
-        client = new RemotingClient(ClientOptions.defaults(), handlers, loops, ConnectionListener.NONE, tls);
+        client = connections.apply(loops);
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, name + "-timer");
             thread.setDaemon(true);
@@ -140,6 +161,13 @@ public final class ClientNetwork implements AutoCloseable {
                                         address,
                                         request.code(),
                                         failure.toString());
+                            } else if (answer.code() != ResponseCode.NO_PERMISSION) {
+                                refusing.remove(address);
+                            } else if (refusing.add(address)) {
+                                LOG.warn(
+                                        "{} refuses this client; check its credentials and their rights: {}",
+                                        address,
+                                        answer.remark());
                             }
                             return answer;
                         }))

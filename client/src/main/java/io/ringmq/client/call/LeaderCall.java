@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderCall implements LeaderCalls.InRounds {
     private static final int NEVER = -2;
+    /** Enough for a new route and a new secret. A user whom all replicas refuse so often would be refused until the timeout. */
+    private static final int MAX_FORBIDDEN_ROUNDS = 3;
 
     private final LeaderCalls calls;
     private final CallLimits limits;
@@ -35,6 +37,7 @@ final class LeaderCall implements LeaderCalls.InRounds {
     private final Set<String> avoidedBrokers = new HashSet<>();
     private int attempts;
     private int rounds;
+    private int forbiddenAttempts;
     private @Nullable Command lastAnswer;
     /** Name of the ring that gave the last answer. */
     private String lastRing = "";
@@ -128,6 +131,9 @@ final class LeaderCall implements LeaderCalls.InRounds {
             result.complete(answer);
             return;
         }
+        if (answer.code() == ResponseCode.NO_PERMISSION) {
+            forbiddenAttempts++;
+        }
         remember(brokerName, answer);
         failed(brokerName, address);
         String leader = verdict.leaderAddress();
@@ -151,6 +157,10 @@ final class LeaderCall implements LeaderCalls.InRounds {
             return;
         }
         rounds++;
+        if (rounds >= MAX_FORBIDDEN_ROUNDS && attempts > 0 && forbiddenAttempts == attempts) {
+            giveUp("but with refusals");
+            return;
+        }
         failedAddresses.clear();
         avoidedBrokers.clear();
         calls.afterBackoff(this, rounds, leftMs);

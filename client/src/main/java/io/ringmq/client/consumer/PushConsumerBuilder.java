@@ -9,6 +9,7 @@ import io.ringmq.client.consumer.GroupRequests.Redelivery;
 import io.ringmq.client.consumer.Rebalance.MembershipNotices;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.producer.RetryTopicSender;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.HandlerTable;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,22 @@ public final class PushConsumerBuilder {
      */
     public PushConsumerBuilder tls(TlsOptions options) {
         client.tls(options);
+        return this;
+    }
+
+    /** Signs every request as this user; none is signed unless set. */
+    public PushConsumerBuilder credentials(Credentials user) {
+        Arguments.given("credentials", user);
+        return credentials(() -> user);
+    }
+
+    /**
+     * Signs every request with what the supplier gives at that moment, so that a secret can change without a restart.
+     *
+     * @param current is called now and for each request, on any thread, and must not block; while it fails, its last result is used
+     */
+    public PushConsumerBuilder credentials(Supplier<Credentials> current) {
+        client.credentials(current);
         return this;
     }
 

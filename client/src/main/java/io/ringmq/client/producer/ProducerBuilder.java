@@ -8,10 +8,12 @@ import io.ringmq.client.compression.Compression;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.producer.ProducerOptions.BatchLimits;
 import io.ringmq.client.producer.ProducerOptions.BodySettings;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.transport.HandlerTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /** Describes and makes a {@link Producer}. {@link #nameservers} and {@link #group} are required, all else has a default. For one thread. */
 public final class ProducerBuilder {
@@ -59,6 +61,22 @@ public final class ProducerBuilder {
      */
     public ProducerBuilder tls(TlsOptions options) {
         client.tls(options);
+        return this;
+    }
+
+    /** Signs every request as this user; none is signed unless set. */
+    public ProducerBuilder credentials(Credentials user) {
+        Arguments.given("credentials", user);
+        return credentials(() -> user);
+    }
+
+    /**
+     * Signs every request with what the supplier gives at that moment, so that a secret can change without a restart.
+     *
+     * @param current is called now and for each request, on any thread, and must not block; while it fails, its last result is used
+     */
+    public ProducerBuilder credentials(Supplier<Credentials> current) {
+        client.credentials(current);
         return this;
     }
 

@@ -10,9 +10,11 @@ import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.producer.ReplySender;
 import io.ringmq.client.request.Replier.Replies;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.transport.HandlerTable;
 import java.time.Clock;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,24 @@ public final class ReplierBuilder {
      */
     public ReplierBuilder tls(TlsOptions options) {
         client.tls(options);
+        consumer.tls(options);
+        return this;
+    }
+
+    /** Signs every request as this user; none is signed unless set. */
+    public ReplierBuilder credentials(Credentials user) {
+        Arguments.given("credentials", user);
+        return credentials(() -> user);
+    }
+
+    /**
+     * Signs every request with what the supplier gives at that moment, so that a secret can change without a restart.
+     *
+     * @param current is called now and for each request, on any thread, and must not block; while it fails, its last result is used
+     */
+    public ReplierBuilder credentials(Supplier<Credentials> current) {
+        client.credentials(current);
+        consumer.credentials(current);
         return this;
     }
 

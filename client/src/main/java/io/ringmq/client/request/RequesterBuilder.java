@@ -7,12 +7,14 @@ import io.ringmq.client.call.ClientNetwork;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.producer.RequestSender;
 import io.ringmq.client.request.Requester.PendingRequests;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.message.UniqueMessageIds;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /**
  * Describes and makes a {@link Requester}. {@link #nameservers} and {@link #group} are required, all else has a default. For one
@@ -48,6 +50,22 @@ public final class RequesterBuilder {
      */
     public RequesterBuilder tls(TlsOptions options) {
         client.tls(options);
+        return this;
+    }
+
+    /** Signs every request as this user; none is signed unless set. */
+    public RequesterBuilder credentials(Credentials user) {
+        Arguments.given("credentials", user);
+        return credentials(() -> user);
+    }
+
+    /**
+     * Signs every request with what the supplier gives at that moment, so that a secret can change without a restart.
+     *
+     * @param current is called now and for each request, on any thread, and must not block; while it fails, its last result is used
+     */
+    public RequesterBuilder credentials(Supplier<Credentials> current) {
+        client.credentials(current);
         return this;
     }
 

@@ -11,6 +11,7 @@ import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
 import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RemotingClient;
@@ -102,7 +103,12 @@ public final class Nameservers {
         }
 
         void answered(String address, @Nullable Command answer, @Nullable Throwable failure) {
-            Throwable cause = failure;
+            Throwable cause = Failures.cause(failure) instanceof ConnectionClosedException closed
+                    ? new ClientException(
+                            closed.getMessage()
+                                    + "; if the cluster speaks TLS only, or asks for a client certificate, call tls(options)",
+                            closed)
+                    : failure;
             if (answer != null && answer.code() == ResponseCode.SUCCESS) {
                 try {
                     result.complete(TopicRouting.of(topic, TopicRoute.decode(answer.body())));

@@ -7,6 +7,7 @@ import io.ringmq.client.call.ClientNetwork;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.producer.HalfMessageSender;
 import io.ringmq.client.transaction.TransactionalProducer.CheckBacks;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import java.time.Clock;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,22 @@ public final class TransactionalProducerBuilder {
      */
     public TransactionalProducerBuilder tls(TlsOptions options) {
         client.tls(options);
+        return this;
+    }
+
+    /** Signs every request as this user; none is signed unless set. */
+    public TransactionalProducerBuilder credentials(Credentials user) {
+        Arguments.given("credentials", user);
+        return credentials(() -> user);
+    }
+
+    /**
+     * Signs every request with what the supplier gives at that moment, so that a secret can change without a restart.
+     *
+     * @param current is called now and for each request, on any thread, and must not block; while it fails, its last result is used
+     */
+    public TransactionalProducerBuilder credentials(Supplier<Credentials> current) {
+        client.credentials(current);
         return this;
     }
 
