@@ -4,6 +4,7 @@ import io.ringmq.broker.config.SecuritySettings;
 import io.ringmq.remoting.access.AuditLog;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,8 @@ public record AccessControl(
     /** @throws IllegalArgumentException if name or secret of the first user are unusable */
     public AccessControl {
         if (firstUser != null) {
-            User.requireName(firstUser.accessKey());
-            Secrets.requireUsable(firstUser.secretKey());
+            UserBody.requireName(firstUser.accessKey());
+            UserBody.requireSecret(firstUser.secretKey());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringmq.broker.access;
 
 import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -8,7 +9,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
@@ -26,7 +26,6 @@ public final class Secrets {
     /** In front of a secret that is to be valid beside the newest one. */
     private static final String ALSO = "also:";
 
-    private static final Pattern SECRET = Pattern.compile("\\P{Cntrl}{7,128}");
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
 
@@ -61,18 +60,11 @@ public final class Secrets {
         }
         boolean isSecond = password.startsWith(ALSO);
         String secret = isSecond ? password.substring(ALSO.length()) : password;
-        requireUsable(secret);
+        UserBody.requireSecret(secret);
         return Stream.concat(Stream.of(secret), before.stream())
                 .distinct()
                 .limit(isSecond ? 2 : 1)
                 .toList();
-    }
-
-    static void requireUsable(String secret) {
-        if (!SECRET.matcher(secret).matches()) {
-            throw new IllegalArgumentException(
-                    "a secret has 7 to 128 characters in one line; make one with: openssl rand -hex 16");
-        }
     }
 
     String seal(String user, List<String> secrets) {

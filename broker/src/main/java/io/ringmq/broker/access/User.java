@@ -1,10 +1,10 @@
 package io.ringmq.broker.access;
 
 import io.ringmq.remoting.access.Right;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * A user of a ring. Immutable; {@link #toString} shows no secret.
@@ -16,10 +16,8 @@ import java.util.regex.Pattern;
 record User(String name, boolean isSuper, boolean enabled, String secrets, List<Policy> policies) {
     static final int MAX_POLICIES = 1_000;
 
-    private static final Pattern NAME = Pattern.compile("[\\w.@%|+-]{1,128}");
-
     User {
-        requireName(name);
+        UserBody.requireName(name);
         Map<Policy, Policy> ordered = new TreeMap<>(Policy.PRECEDENCE);
         policies.forEach(policy -> ordered.put(policy, policy));
         if (ordered.size() > MAX_POLICIES) {
@@ -27,13 +25,6 @@ record User(String name, boolean isSuper, boolean enabled, String secrets, List<
                     "a user has at most " + MAX_POLICIES + " policies; name resources by a prefix");
         }
         policies = List.copyOf(ordered.values());
-    }
-
-    static void requireName(String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "the name of a user has 1 to 128 letters a to z, digits and signs of _.@%|+-");
-        }
     }
 
     User withPolicies(List<Policy> changed) {

@@ -216,7 +216,7 @@ final class UserRequests {
 
     private static String username(Command request) {
         String name = UserHeader.parse(request).username();
-        User.requireName(name);
+        UserBody.requireName(name);
         return name;
     }
 
@@ -226,7 +226,7 @@ final class UserRequests {
             throw new IllegalArgumentException("a subject is User: and the name of a user");
         }
         String name = subject.substring(SUBJECT.length());
-        User.requireName(name);
+        UserBody.requireName(name);
         return name;
     }
 }

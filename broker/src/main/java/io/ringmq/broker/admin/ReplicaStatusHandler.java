@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** GET_REPLICA_STATUS (9101): what this replica knows of itself and its ring. Answered by every replica for itself. */
@@ -46,7 +47,9 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         node.isInMaintenance(),
                         node.freeDiskBytes(),
                         scrub(),
-                        node.refusesWrites()),
+                        node.refusesWrites(),
+                        node.securityWarning(),
+                        Objects.toString(node.certificateExpires(), null)),
                 status.failure());
         responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(body.encode()));
     }

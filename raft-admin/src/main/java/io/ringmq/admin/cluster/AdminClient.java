@@ -13,6 +13,7 @@ import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
 import io.ringmq.remoting.header.BrokerHeaders.TransferLeaderHeader;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.ClientOptions;
@@ -129,7 +130,10 @@ public final class AdminClient implements AutoCloseable {
                 if (!e.isTemporary()) {
                     throw e;
                 }
-                problems.add(e.getMessage() + "; start it, or name another one with --namesrv HOST:PORT");
+                problems.add(e.getMessage()
+                        + (e.getCause() instanceof ConnectionClosedException
+                                ? "; if it speaks TLS only, add --tls-trusted FILE, and --tls-certificate if it asks for one"
+                                : "; start it, or name another one with --namesrv HOST:PORT"));
             }
         }
         throw AdminException.temporary(String.join(". ", problems), null);
@@ -236,6 +240,20 @@ public final class AdminClient implements AutoCloseable {
     public void setMaintenance(String address, boolean on) {
         Command request = signed(Command.request(RequestCode.SET_MAINTENANCE, new SetMaintenanceHeader(on)));
         await(address, client.invoke(address, request, STATUS_TIMEOUT_MS));
+    }
+
+    /**
+     * Sends any request to the node that leads a ring according to the nameservers.
+     *
+     * @throws AdminException unless it succeeds
+     */
+    public Command askLeader(String ring, Command request) {
+        BrokerData broker = brokers().get(ring);
+        String address = broker == null ? null : broker.brokerAddrs().get(0L);
+        if (address == null) {
+            throw AdminException.temporary("ring " + ring + " has no leader", null);
+        }
+        return await("ring " + ring + " at " + address, client.invoke(address, signed(request), TRANSFER_TIMEOUT_MS));
     }
 
     private Map<String, CompletableFuture<Command>> ask(BrokerData broker) {

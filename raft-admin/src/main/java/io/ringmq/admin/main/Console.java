@@ -16,10 +16,9 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,6 @@ import picocli.CommandLine.Option;
  * @param in where the operator confirms
  */
 record Console(Clock clock, RandomGenerator random, PrintWriter out, BufferedReader in) {
-    private static final long LOOK_EVERY_MS = 500;
 
     /** How to reach the cluster. */
     static final class Reach {
@@ -151,16 +149,6 @@ record Console(Clock clock, RandomGenerator random, PrintWriter out, BufferedRea
 
     /** Waits for this long from now on; throws {@link AdminException} when the thread is interrupted. */
     Patience patience(int seconds) {
-        long deadlineMs = clock.millis() + TimeUnit.SECONDS.toMillis(seconds);
-        return () -> {
-            if (clock.millis() >= deadlineMs) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_EVERY_MS));
-            if (Thread.currentThread().isInterrupted()) {
-                throw new AdminException("interrupted");
-            }
-            return true;
-        };
+        return Patience.lasting(Duration.ofSeconds(seconds), clock);
     }
 }

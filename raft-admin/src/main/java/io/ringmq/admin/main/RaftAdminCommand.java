@@ -81,6 +81,7 @@ public final class RaftAdminCommand {
                 .addSubcommand(new SnapshotCommand(console))
                 .addSubcommand(new MaintenanceCommand(console))
                 .addSubcommand(new RollingRestartCommand(console))
+                .addSubcommand(new UsersCommand(console))
                 .setOut(console.out())
                 .setErr(err);
         line.setExecutionExceptionHandler((failure, commandLine, parsed) -> {

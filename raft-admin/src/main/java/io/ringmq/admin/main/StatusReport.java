@@ -16,7 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +56,29 @@ final class StatusReport {
             ring.replicas().forEach(replica -> text.append(describe(replica, leaderLog, peers)));
             peers.values().forEach(peer -> text.append(describe(peer)));
         }
+        security(rings)
+                .forEach((remark, nodes) -> text.append("    ")
+                        .append(remark)
+                        .append(" (")
+                        .append(String.join(", ", nodes))
+                        .append(")\n"));
         return text.toString();
+    }
+
+    /** Each remark once, with the nodes that it is about. */
+    private static Map<String, Set<String>> security(List<Ring> rings) {
+        Map<String, Set<String>> nodes = new TreeMap<>();
+        for (ReplicaStatusBody status : rings.stream().flatMap(Ring::statuses).toList()) {
+            Consumer<String> add = remark ->
+                    nodes.computeIfAbsent(remark, first -> new TreeSet<>()).add(status.nodeId());
+            if (status.node().securityWarning() != null) {
+                add.accept("WARNING: " + status.node().securityWarning());
+            }
+            if (status.node().certificateExpires() != null) {
+                add.accept("certificate valid until " + status.node().certificateExpires());
+            }
+        }
+        return nodes;
     }
 
     private static String leaderless(Ring ring) {

@@ -13,7 +13,10 @@ import io.ringmq.remoting.body.ReplicaStatusBody.PeerView;
 import io.ringmq.remoting.body.ReplicaStatusBody.RaftView;
 import io.ringmq.remoting.body.ReplicaStatusBody.ScrubView;
 import io.ringmq.remoting.body.ReplicaStatusBody.SnapshotView;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,30 @@ class StatusReportTest {
         Ring failed = new Ring("r", List.of(leader, follower, replica(2, "failed", 2, 0, "disk gone")));
         assertFalse(failed.isHealthy());
         assertTrue(StatusReport.table(List.of(failed)).contains("FAILED: disk gone"));
+    }
+
+    @Test
+    void securityIsToldOnceBelowAllRings() {
+        List<Replica> open = Stream.of(leader, follower)
+                .map(Replica::status)
+                .map(Objects::requireNonNull)
+                .map(status -> new ReplicaStatusBody(
+                        "r",
+                        status.nodeId(),
+                        status.raft(),
+                        status.log(),
+                        null,
+                        new NodeView(0, false, 0, null, null, "anybody may write", "2031-02-03T04:05:06Z"),
+                        null))
+                .map(status ->
+                        new Replica(status.nodeId(), ReplicaStatusBody.decode(ByteBuffer.wrap(status.encode())), null))
+                .toList();
+
+        String table = StatusReport.table(List.of(new Ring("r", open), new Ring("s", open)));
+
+        assertEquals(
+                "WARNING: anybody may write (n0, n1)\n    certificate valid until 2031-02-03T04:05:06Z (n0, n1)\n",
+                table.substring(table.indexOf("WARNING")));
     }
 
     private static String json(Ring ring) {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Bodies about users and their policies, request codes 3001 to 3010. Words are as the sender spelled them. */
@@ -21,6 +22,25 @@ public final class AccessBodies {
             @Nullable String password,
             @Nullable String userType,
             @Nullable String userStatus) {
+        private static final Pattern SECRET = Pattern.compile("\\P{Cntrl}{7,128}");
+        private static final Pattern NAME = Pattern.compile("[\\w.@%|+-]{1,128}");
+
+        /** Throws IllegalArgumentException, with the rule, if no ring takes this name. */
+        public static void requireName(String name) {
+            if (!NAME.matcher(name).matches()) {
+                throw new IllegalArgumentException(
+                        "the name of a user has 1 to 128 letters a to z, digits and signs of _.@%|+-");
+            }
+        }
+
+        /** Throws IllegalArgumentException, with the rule, if no ring takes this secret. */
+        public static void requireSecret(String secret) {
+            if (!SECRET.matcher(secret).matches()) {
+                throw new IllegalArgumentException(
+                        "a secret has 7 to 128 characters in one line; make one with: openssl rand -hex 16");
+            }
+        }
+
         public static UserBody decode(ByteBuffer json) {
             try {
                 return JsonIn.decode("UserInfo", json, UserBody::read);

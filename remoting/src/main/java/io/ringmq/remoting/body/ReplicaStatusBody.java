@@ -157,13 +157,26 @@ public record ReplicaStatusBody(
      * @param freeDiskBytes room left where its data are, -1 if that is not known
      * @param scrub what reading its logs for damage has found, or null if that is not known
      * @param refusesWrites why it takes no messages as a leader, such as a full disk, or null if it does
+     * @param securityWarning what its settings leave open to other machines, or null if nothing
+     * @param certificateExpires when its certificate is valid no more, as in ISO 8601, or null without one
      */
     public record NodeView(
             long startedMs,
             boolean maintenance,
             long freeDiskBytes,
             @Nullable ScrubView scrub,
-            @Nullable String refusesWrites) {
+            @Nullable String refusesWrites,
+            @Nullable String securityWarning,
+            @Nullable String certificateExpires) {
+        /** A node that says nothing of its security. */
+        public NodeView(
+                long startedMs,
+                boolean maintenance,
+                long freeDiskBytes,
+                @Nullable ScrubView scrub,
+                @Nullable String refusesWrites) {
+            this(startedMs, maintenance, freeDiskBytes, scrub, refusesWrites, null, null);
+        }
 
         /** A node that takes messages. */
         public NodeView(long startedMs, boolean maintenance, long freeDiskBytes, @Nullable ScrubView scrub) {
@@ -177,6 +190,8 @@ public record ReplicaStatusBody(
             long freeDiskBytes = -1;
             ScrubView scrub = null;
             String refusesWrites = null;
+            String securityWarning = null;
+            String certificateExpires = null;
             for (String name = in.nextName(); name != null; name = in.nextName()) {
                 switch (name) {
                     case "startedMs" -> startedMs = in.number();
@@ -184,10 +199,13 @@ public record ReplicaStatusBody(
                     case "freeDiskBytes" -> freeDiskBytes = in.number();
                     case "scrub" -> scrub = ScrubView.read(in);
                     case "refusesWrites" -> refusesWrites = in.string();
+                    case "securityWarning" -> securityWarning = in.string();
+                    case "certificateExpires" -> certificateExpires = in.string();
                     default -> in.skip();
                 }
             }
-            return new NodeView(startedMs, maintenance, freeDiskBytes, scrub, refusesWrites);
+            return new NodeView(
+                    startedMs, maintenance, freeDiskBytes, scrub, refusesWrites, securityWarning, certificateExpires);
         }
 
         private void write(JsonOut out) {
@@ -198,7 +216,10 @@ public record ReplicaStatusBody(
             if (scrub != null) {
                 scrub.write(out.name("scrub"));
             }
-            out.member("refusesWrites", refusesWrites).endObject();
+            out.member("refusesWrites", refusesWrites)
+                    .member("securityWarning", securityWarning)
+                    .member("certificateExpires", certificateExpires)
+                    .endObject();
         }
     }
 

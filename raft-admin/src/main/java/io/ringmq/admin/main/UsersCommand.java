@@ -1,0 +1,99 @@
+package io.ringmq.admin.main;
+
+import io.ringmq.admin.access.Account;
+import io.ringmq.admin.access.Accounts;
+import io.ringmq.admin.access.PlainAcl;
+import io.ringmq.admin.cluster.AdminClient;
+import io.ringmq.admin.cluster.Ring;
+import io.ringmq.remoting.access.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raft-admin users}: what mqadmin cannot do, because it needs a super user. */
+@Command(
+        name = "users",
+        mixinStandardHelpOptions = true,
+        description = "Makes or resets a super user, and imports the accounts of RocketMQ 4. mqadmin does the rest.")
+final class UsersCommand {
+    private static final int TIMEOUT_SECONDS = 30;
+    private static final String ACL_FILE = "a plain_acl.yml of RocketMQ 4";
+
+    private final Console console;
+
+    UsersCommand(Console console) {
+        this.console = console;
+    }
+
+    @Command(
+            name = "set-super",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Makes a super user in every ring. A user of that name becomes one, is enabled, and has this secret only.")
+    int setSuper(
+            @Mixin Console.Reach reach,
+            @Mixin Console.Output output,
+            @Option(
+                            names = "--file",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "accessKey and secretKey, as in mqadmin's tools.yml; mode 600")
+                    Path file)
+            throws IOException {
+        Account account = Account.superUser(Credentials.read(file));
+        store(reach, output, List.of(account), true);
+        console.done(output, "users set-super", Map.of("user", account.name()));
+        return 0;
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description =
+                    "The dry run of import: prints users, rights and what is not carried over, but no secret. Needs no cluster.")
+    int preview(@Option(names = "--file", required = true, paramLabel = "FILE", description = ACL_FILE) Path file)
+            throws IOException {
+        PlainAcl acl = PlainAcl.read(file);
+        acl.accounts().forEach(account -> account.describe().forEach(console::tell));
+        acl.notes().forEach(console::tell);
+        return 0;
+    }
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            description = "Creates the accounts of a plain_acl.yml in every ring.  Reads the whole file first.")
+    int importAccounts(
+            @Mixin Console.Reach reach,
+            @Mixin Console.Output output,
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = ACL_FILE) Path file,
+            @Option(
+                            names = "--replace",
+                            description =
+                                    "give users that exist the file's secret and rights; they have no rights for a moment")
+                    boolean replace)
+            throws IOException {
+        PlainAcl acl = PlainAcl.read(file);
+        store(reach, output, acl.accounts(), replace);
+        acl.notes().forEach(console.progress(output));
+        console.done(output, "users import", Map.of("file", file.toString()));
+        return 0;
+    }
+
+    private void store(Console.Reach reach, Console.Output output, List<Account> accounts, boolean replace)
+            throws IOException {
+        String ifKnown = replace ? " is replaced" : " exists and is unchanged; --replace changes it";
+        try (AdminClient admin = console.connect(reach)) {
+            for (Ring ring : admin.rings()) {
+                for (Account account : accounts) {
+                    Accounts stored = new Accounts(admin, ring.name(), console.patience(TIMEOUT_SECONDS));
+                    boolean created = replace ? stored.put(account) : stored.add(account);
+                    console.progress(output).accept(ring.name() + ": " + account + (created ? " is created" : ifKnown));
+                }
+            }
+        }
+    }
+}
