@@ -96,6 +96,11 @@ public final class ClusterCommand {
                             description = "heap of each broker, as java -Xmx takes it (${DEFAULT-VALUE})")
                     String heap,
             @Option(
+                            names = "--secure",
+                            description =
+                                    "TLS and access control, with certificates and users made for it; prints the clients' settings")
+                    boolean secure,
+            @Option(
                             names = "--set",
                             paramLabel = "KEY=VALUE",
                             description = "a key of the brokers' configuration; repeatable")
@@ -103,10 +108,16 @@ public final class ClusterCommand {
                     Map<String, String> brokerKeys) {
         ClusterSpec spec = new ClusterSpec(
                 location.dir, namesrvPort, basePort, rings, flush, heap, brokerKeys == null ? Map.of() : brokerKeys);
+        if (secure) {
+            spec = spec.secured().withBrokerKeys(spec.brokerKeys());
+        }
         try (LocalCluster cluster = LocalCluster.start(spec.withHttp(), Distribution.fromSystemProperty(), await)) {
             cluster.awaitAllRegistered();
             cluster.spreadLeaders();
             cluster.status().forEach(out::println);
+            spec.security()
+                    .clientSettings(cluster.distribution().launcher("raft-admin"))
+                    .forEach(out::println);
         }
         return 0;
     }

@@ -128,9 +128,7 @@ public record ClusterSpec(
 
     /** A copy with one more key in the brokers' properties files. */
     public ClusterSpec withBrokerKey(String key, String value) {
-        Map<String, String> keys = new TreeMap<>(brokerKeys);
-        keys.put(key, value);
-        return new ClusterSpec(dir, namesrvPort, basePort, ringNames, flush, heap, keys, placement);
+        return withBrokerKeys(Map.of(key, value));
     }
 
     /** A copy whose processes serve HTTP, unless the brokers' keys say otherwise. */
@@ -162,6 +160,23 @@ public record ClusterSpec(
     /** A copy whose processes run elsewhere. */
     public ClusterSpec withPlacement(Placement newPlacement) {
         return new ClusterSpec(dir, namesrvPort, basePort, ringNames, flush, heap, brokerKeys, newPlacement);
+    }
+
+    /** A copy that speaks TLS only and serves its users only. */
+    public ClusterSpec secured() {
+        return withBrokerKey(ClusterSecurity.TLS_MODE, "enforcing")
+                .withBrokerKey(ClusterSecurity.ACCESS_CONTROL, "enforcing");
+    }
+
+    /** A copy with more keys in the brokers' properties files. */
+    public ClusterSpec withBrokerKeys(Map<String, String> more) {
+        Map<String, String> keys = new TreeMap<>(brokerKeys);
+        keys.putAll(more);
+        return new ClusterSpec(dir, namesrvPort, basePort, ringNames, flush, heap, keys, placement);
+    }
+
+    public ClusterSecurity security() {
+        return new ClusterSecurity(this);
     }
 
     public String namesrvAddress() {
@@ -240,6 +255,7 @@ public record ClusterSpec(
         keys.put("namesrvAddr", namesrvAddress());
         keys.put("dataDir", dataDir(node).toString());
         keys.put("adminKeyFile", adminKeyFile().toString());
+        keys.putAll(security().brokerKeys());
         keys.put("flush", flush);
         keys.put("autoCreateTopicEnable", "true");
         keys.put("autoCreateSubscriptionGroup", "true");
@@ -276,6 +292,7 @@ public record ClusterSpec(
             properties.store(out, "A local cluster; written when it was started");
         }
         makeAdminKey();
+        security().prepare();
         for (int node = 0; node < NODES; node++) {
             Files.writeString(configFile(node), brokerConfig(node));
         }

@@ -10,6 +10,8 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.ClientOptions;
+import io.ringmq.remoting.transport.ClientTls;
+import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.EventLoops;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RemotingClient;
@@ -17,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** What a cluster says about itself over the wire. Thread-safe; every call blocks for three seconds at most. */
 public final class ClusterView implements AutoCloseable {
@@ -28,9 +32,16 @@ public final class ClusterView implements AutoCloseable {
 
     private final String namesrvAddress;
     private final EventLoops loops = new EventLoops("cluster-view", 1);
-    private final RemotingClient client = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops);
+    private final RemotingClient client;
 
     public ClusterView(String namesrvAddress) {
+        this(namesrvAddress, null, UnaryOperator.identity());
+    }
+
+    /** @param tls null for plain text */
+    public ClusterView(String namesrvAddress, @Nullable ClientTls tls, UnaryOperator<Command> signer) {
+        this.client = new RemotingClient(
+                ClientOptions.defaults(), HandlerTable.EMPTY, loops, ConnectionListener.NONE, tls, signer);
         this.namesrvAddress = namesrvAddress;
     }
 

@@ -1,13 +1,13 @@
 package io.ringmq.bench.cluster;
 
 import io.ringmq.admin.cluster.AdminClient;
+import io.ringmq.admin.member.Patience;
 import io.ringmq.admin.plan.Rebalance;
 import io.ringmq.bench.process.Await;
 import io.ringmq.bench.process.Daemon;
 import io.ringmq.bench.process.Directory;
 import io.ringmq.bench.process.Distribution;
 import io.ringmq.bench.process.JavaCommand;
-import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +57,10 @@ public final class LocalCluster implements AutoCloseable {
         this.spec = spec;
         this.distribution = distribution;
         this.await = await;
-        this.view = new ClusterView(spec.namesrvAddress());
+        this.view = new ClusterView(
+                spec.namesrvAddress(),
+                spec.security().clientTls(),
+                spec.security().signer(await.clock()));
     }
 
     /**
@@ -68,10 +71,14 @@ public final class LocalCluster implements AutoCloseable {
      */
     public static LocalCluster start(ClusterSpec spec, Distribution distribution, Await await) {
         requireSameShape(spec);
-        LocalCluster cluster = new LocalCluster(spec, distribution, await);
+        List<Daemon> missing = daemons(spec).stream()
+                .filter(daemon -> daemon.process().isEmpty())
+                .toList();
+        Ports.requireFree(spec, missing.stream().map(Daemon::name).toList());
+        LocalCluster cluster = prepare(spec, distribution, await);
         boolean started = false;
         try {
-            cluster.startProcesses();
+            cluster.startProcesses(missing);
             started = true;
             return cluster;
         } finally {
@@ -97,6 +104,11 @@ public final class LocalCluster implements AutoCloseable {
                 throw new IllegalStateException(spec.dir() + " holds a cluster with --rings " + before.rings()
                         + " --base-port " + before.basePort() + "; use the same, or another --dir");
             }
+            spec.security()
+                    .requireSuccessorOf(
+                            before.security(),
+                            daemons(before).stream()
+                                    .anyMatch(daemon -> daemon.process().isPresent()));
         }
     }
 
@@ -117,15 +129,17 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private void startProcesses() {
-        List<Daemon> missing =
-                daemons().stream().filter(daemon -> daemon.process().isEmpty()).toList();
-        Ports.requireFree(spec, missing.stream().map(Daemon::name).toList());
-        save(spec);
+    private void startProcesses(List<Daemon> missing) {
+
         Map<Daemon, Daemon.Starting> starting = new LinkedHashMap<>();
         missing.forEach(daemon -> starting.put(daemon, start(daemon)));
         starting.forEach((daemon, process) -> process.awaitReady(readyLine(daemon), START_TIMEOUT, await));
         awaitLeaders();
+        if (spec.security().hasUsers()) {
+            try (AdminClient admin = admin()) {
+                spec.security().createUsers(admin, Patience.lasting(LEADER_TIMEOUT, await.clock()));
+            }
+        }
     }
 
     private Daemon.Starting start(Daemon daemon) {
@@ -268,12 +282,9 @@ public final class LocalCluster implements AutoCloseable {
 
     /** An operator with the cluster's key; the caller closes it. */
     public AdminClient admin() {
-        try {
-            return new AdminClient(
-                    spec.namesrvAddress(), AdminKey.read(spec.adminKeyFile()), await.clock(), new SecureRandom());
-        } catch (IOException e) {
-            throw new UncheckedIOException("the cluster's admin key cannot be read", e);
-        }
+        ClusterSecurity security = spec.security();
+        return new AdminClient(
+                spec.namesrvAddress(), security.adminKey(), await.clock(), new SecureRandom(), security.clientTls());
     }
 
     /** Creates a topic on every ring and waits until clients can find it. */
@@ -357,6 +368,13 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Ends the nameserver in order and starts it with the settings it has now. */
+    public void restartNameserver() {
+        Daemon daemon = new Daemon(spec.dir(), NAMESERVER);
+        daemon.stop(STOP_TIMEOUT);
+        start(daemon).awaitReady(readyLine(daemon), START_TIMEOUT, await);
+    }
+
     /** Starts a node that does not run, and does not wait until it is ready. */
     public void launchNode(int node) {
         if (!isRunning(node)) {
@@ -428,11 +446,15 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private List<Daemon> daemons() {
+        return daemons(spec);
+    }
+
+    private static List<Daemon> daemons(ClusterSpec spec) {
         List<Daemon> all = new ArrayList<>();
         all.add(new Daemon(spec.dir(), NAMESERVER));
         IntStream.range(0, ClusterSpec.NODES + ClusterSpec.JOINERS)
                 .filter(spec::hasNode)
-                .mapToObj(this::broker)
+                .mapToObj(node -> new Daemon(spec.dir(), spec.nodeName(node)))
                 .forEach(all::add);
         return all;
     }

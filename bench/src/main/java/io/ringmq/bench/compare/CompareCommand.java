@@ -6,6 +6,8 @@ import io.ringmq.bench.system.FlushMode;
 import io.ringmq.bench.system.SystemKind;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,6 +55,15 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description = "another checkout, built, whose brokers --b runs: a change against the commit before it")
     private @Nullable Path homeB;
+
+    @Option(
+            names = "--set-b",
+            paramLabel = "KEY=VALUE",
+            description = {
+                "a key of the brokers of --b, which is ringmq: what it costs; repeatable. With tlsMode=enforcing",
+                "its clients speak TLS, with accessControl=enforcing they sign as a normal user"
+            })
+    private Map<String, String> keysB = new TreeMap<>();
 
     @Option(
             names = "--deduplication-b",
@@ -123,6 +134,10 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private void requireOneCluster() {
+        if (!keysB.isEmpty() && (shared() || b != SystemKind.RINGMQ)) {
+            throw new IllegalArgumentException(
+                    "--set-b is for a cluster of its own: name ringmq for --b, and leave --deduplication-b and --one-cluster out");
+        }
         if (turnMs != 0 && !shared()) {
             throw new IllegalArgumentException("--turn-ms is for topics of one cluster: add --deduplication-b");
         }
@@ -138,8 +153,8 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private Contestant startB(Contestant one, LoadClientKind client) {
-        if (homeB != null) {
-            return options.startBuild(client, flushOfB(), homeB);
+        if (homeB != null || !keysB.isEmpty()) {
+            return options.startBuild(client, flushOfB(), homeB, keysB);
         }
         return shared()
                 ? options.beside(one, client, deduplicationB ? "+deduplication=true" : "")
@@ -188,6 +203,9 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (homeB != null) {
             return "build=this:other";
+        }
+        if (!keysB.isEmpty()) {
+            return String.join("+", keysB.keySet()) + "=default:" + String.join("+", keysB.values());
         }
         if (a == b && ofA != ofB) {
             return "client=" + ofA.label() + ":" + ofB.label();

@@ -8,6 +8,7 @@ import io.ringmq.bench.report.Result;
 import io.ringmq.bench.system.BenchSystem;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,8 +80,9 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
 
     /** Starts a load generator against this system. */
     EventProcess load(List<String> arguments, Consumer<Event> listener) {
-        return LoadGenerator.start(
-                setup.distribution(), client, setup.dir().resolve(label + "-client"), arguments, listener);
+        List<String> all = new ArrayList<>(arguments);
+        all.addAll(system.accessArguments());
+        return LoadGenerator.start(setup.distribution(), client, setup.dir().resolve(label + "-client"), all, listener);
     }
 
     /** Ends the system and deletes its data. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -96,13 +97,14 @@ final class MeasureOptions {
         return contestant(kind.start(dir.toAbsolutePath(), ownFlush, await), kind, client);
     }
 
-    /** Starts RingMQ as another checkout has built it. */
-    Contestant startBuild(LoadClientKind client, FlushMode ownFlush, Path home) {
+    /** Starts RingMQ with more keys, as another checkout has built it, or this one if that is null. */
+    Contestant startBuild(LoadClientKind client, FlushMode ownFlush, @Nullable Path home, Map<String, String> keys) {
+        Distribution build = home == null ? distribution : new Distribution(home.toAbsolutePath());
         Path own = dir.toAbsolutePath()
                 .resolve("ringmq-b-" + ownFlush.word() + "-" + await.clock().millis());
-        System.out.println("starting ringmq of " + home + ", flush " + ownFlush.word());
-        RingSystem system =
-                RingSystem.start(RingSystem.spec(own, ownFlush), new Distribution(home.toAbsolutePath()), await);
+        System.out.println("starting ringmq of " + build.home() + ", flush " + ownFlush.word()
+                + (keys.isEmpty() ? "" : ", " + keys));
+        RingSystem system = RingSystem.start(RingSystem.spec(own, ownFlush).withBrokerKeys(keys), build, await);
         return contestant(system, SystemKind.RINGMQ, client);
     }
 

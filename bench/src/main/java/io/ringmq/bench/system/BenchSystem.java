@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,6 +21,11 @@ public interface BenchSystem extends Replicas, AutoCloseable {
      * </pre>
      */
     String address();
+
+    /** What the load generator needs beside the address to be let in. */
+    default List<String> accessArguments() {
+        return List.of();
+    }
 
     /** What a reader needs to judge or repeat a measurement: versions, JVM options, acknowledgement and flush mode. */
     Map<String, String> facts();

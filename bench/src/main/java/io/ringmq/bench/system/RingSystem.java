@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.bench.cluster.ClusterSecurity;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.LocalCluster;
 import io.ringmq.bench.cluster.Ports;
@@ -7,6 +8,7 @@ import io.ringmq.bench.process.Await;
 import io.ringmq.bench.process.Distribution;
 import io.ringmq.bench.process.Signal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +94,19 @@ public final class RingSystem implements BenchSystem {
     @Override
     public String address() {
         return cluster.spec().namesrvAddress();
+    }
+
+    @Override
+    public List<String> accessArguments() {
+        ClusterSecurity security = cluster.spec().security();
+        List<String> arguments = new ArrayList<>();
+        if (security.hasTls()) {
+            arguments.add("--tls-trusted=" + security.authority());
+        }
+        if (security.hasUsers()) {
+            arguments.add("--user-file=" + security.userFile());
+        }
+        return arguments;
     }
 
     @Override

@@ -6,6 +6,7 @@ package io.ringmq.bench.load.client;
 public final class Endpoint {
     private final String address;
     private final int queues;
+    private final Access access;
     private volatile String topic;
 
     /**
@@ -15,6 +16,12 @@ public final class Endpoint {
      * @param queues queues, partitions or streams of each topic
      */
     public Endpoint(String address, String topic, int queues) {
+        this(address, topic, queues, Access.OPEN);
+    }
+
+    /** An endpoint that does not let everybody in. */
+    public Endpoint(String address, String topic, int queues, Access access) {
+        this.access = access;
         this.address = address;
         this.topic = topic;
         this.queues = queues;
@@ -22,6 +29,10 @@ public final class Endpoint {
 
     public String address() {
         return address;
+    }
+
+    public Access access() {
+        return access;
     }
 
     public int queues() {

@@ -1,9 +1,11 @@
 package io.ringmq.bench.load.main;
 
+import io.ringmq.bench.load.client.Access;
 import io.ringmq.bench.load.client.Endpoint;
 import io.ringmq.bench.load.client.Tuning;
 import io.ringmq.bench.load.workload.Phases;
 import io.ringmq.bench.load.workload.Turns;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -18,6 +20,12 @@ final class LoadOptions {
 
     @Option(names = "--address", required = true, description = "nameservers or bootstrap servers")
     private String address = "";
+
+    @Option(names = "--tls-trusted", description = "speak TLS and trust this authority; RocketMQ's client and ours")
+    private @Nullable Path trusted;
+
+    @Option(names = "--user-file", description = "sign as the user of this tools.yml; RocketMQ's client and ours")
+    private @Nullable Path userFile;
 
     @Option(names = "--topic", required = true, description = "a topic that exists")
     private String topic = "";
@@ -95,7 +103,8 @@ final class LoadOptions {
     /** The same ones each time, so that all senders are told when the topic changes. */
     Turns turns() {
         if (turns == null) {
-            turns = new Turns(new Endpoint(address, topic, queues), Duration.ofMillis(turnMs));
+            turns = new Turns(
+                    new Endpoint(address, topic, queues, new Access(trusted, userFile)), Duration.ofMillis(turnMs));
         }
         return turns;
     }

@@ -6,13 +6,20 @@ import io.ringmq.bench.load.client.MessageHandler;
 import io.ringmq.bench.load.client.Receiver;
 import io.ringmq.bench.load.client.Sender;
 import io.ringmq.bench.load.client.Tuning;
+import io.ringmq.client.TlsOptions;
 import io.ringmq.client.compression.Compression;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
+import io.ringmq.client.consumer.PushConsumerBuilder;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.ProducerBuilder;
+import io.ringmq.remoting.access.Credentials;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Our SDK. The producer takes the queues in turn, the push consumer is as it comes. */
 public final class RingMqClient implements LoadClient {
@@ -40,6 +47,7 @@ public final class RingMqClient implements LoadClient {
         if (tuning.style() != Tuning.Style.DEFAULTS) {
             builder.timeout(SEND_TIMEOUT);
         }
+        secure(builder::tls, builder::credentials);
         return new RingMqSender(builder.build(), endpoint);
     }
 
@@ -53,8 +61,9 @@ public final class RingMqClient implements LoadClient {
 
     @Override
     public Receiver openReceiver(String group, MessageHandler handler) {
-        PushConsumer consumer = PushConsumer.builder()
-                .nameservers(endpoint.address())
+        PushConsumerBuilder builder = PushConsumer.builder();
+        secure(builder::tls, builder::credentials);
+        PushConsumer consumer = builder.nameservers(endpoint.address())
                 .group(group)
                 .subscribe(endpoint.topic(), "*")
                 .startAt(StartPosition.EARLIEST)
@@ -64,5 +73,20 @@ public final class RingMqClient implements LoadClient {
                 })
                 .start();
         return consumer::close;
+    }
+
+    private void secure(Consumer<TlsOptions> tls, Consumer<Credentials> credentials) {
+        Path trusted = endpoint.access().trusted();
+        if (trusted != null) {
+            tls.accept(TlsOptions.trusting(trusted));
+        }
+        Path userFile = endpoint.access().userFile();
+        if (userFile != null) {
+            try {
+                credentials.accept(Credentials.read(userFile));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 }

@@ -7,12 +7,16 @@ import io.ringmq.bench.load.client.Receiver;
 import io.ringmq.bench.load.client.Sender;
 import io.ringmq.bench.load.client.Tuning;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.apache.rocketmq.acl.common.AclUtils;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.jspecify.annotations.Nullable;
 
 /** The stock RocketMQ client. The producer takes the queues in turn, the consumer is the push consumer as it comes. */
 public final class RocketMqClient implements LoadClient {
@@ -25,6 +29,14 @@ public final class RocketMqClient implements LoadClient {
 
     public RocketMqClient(Endpoint endpoint) {
         this.endpoint = endpoint;
+        Path trusted = endpoint.access().trusted();
+        if (trusted != null) {
+            // Read when the client's classes are loaded, and nowhere else to be set.
+            System.setProperty("tls.enable", "true");
+            System.setProperty("tls.test.mode.enable", "false");
+            System.setProperty("tls.client.authServer", "true");
+            System.setProperty("tls.client.trustCertPath", trusted.toString());
+        }
     }
 
     @Override
@@ -33,7 +45,7 @@ public final class RocketMqClient implements LoadClient {
             throw new IllegalArgumentException("the RocketMQ client compresses bodies over 4 KiB by itself; it has no "
                     + "--compression " + tuning.compression());
         }
-        DefaultMQProducer producer = new DefaultMQProducer("load-" + name);
+        DefaultMQProducer producer = new DefaultMQProducer("load-" + name, hook());
         producer.setNamesrvAddr(endpoint.address());
         // Instances of one name would share their connections.
         producer.setInstanceName(name);
@@ -52,7 +64,7 @@ public final class RocketMqClient implements LoadClient {
 
     @Override
     public Receiver openReceiver(String group, MessageHandler handler) {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, hook());
         consumer.setNamesrvAddr(endpoint.address());
         consumer.setInstanceName(group);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
@@ -67,5 +79,10 @@ public final class RocketMqClient implements LoadClient {
             throw new IllegalStateException("the consumer does not start", e);
         }
         return consumer::shutdown;
+    }
+
+    private @Nullable RPCHook hook() {
+        Path userFile = endpoint.access().userFile();
+        return userFile == null ? null : AclUtils.getAclRPCHook(userFile.toString());
     }
 }
