@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
  * What keeps nodes from leading, or voting, that should not.
  *
  * @param watch how patient leaders are watched
- * @param unfit why this process would rather lead no group now, such as a full disk, or null; asked twice a second
+ * @param ineligibility why this process would rather lead no group now, such as a full disk, or null; asked twice a second
  * @param bootId names this run of the operating system, such as the content of {@code
  *     /proc/sys/kernel/random/boot_id}; null if that is not known, whereupon a process that was killed is taken for one
  *     whose machine was
  */
 public record Guards(
         Limits watch,
-        Supplier<@Nullable String> unfit,
+        Supplier<@Nullable String> ineligibility,
         @Nullable String bootId) {
 
     /**
@@ -44,11 +44,11 @@ public record Guards(
         return new Guards(Limits.defaults(), () -> null, null);
     }
 
-    public Guards withUnfit(Supplier<@Nullable String> reason) {
+    public Guards withIneligibility(Supplier<@Nullable String> reason) {
         return new Guards(watch, reason, bootId);
     }
 
     public Guards withBootId(@Nullable String id) {
-        return new Guards(watch, unfit, id);
+        return new Guards(watch, ineligibility, id);
     }
 }

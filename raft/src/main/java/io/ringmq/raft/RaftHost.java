@@ -257,7 +257,7 @@ public final class RaftHost implements AutoCloseable {
                 new ParticipationRule(options.self(), replica.origin().directory(), group.members(), joins),
                 replica,
                 node,
-                new LeaderEligibility(guards.watch(), group.timing().electionTimeoutMs(), guards.unfit()),
+                new LeaderEligibility(guards.watch(), group.timing().electionTimeoutMs(), guards.ineligibility()),
                 contact,
                 new Participation.Rhythm(watches, background, guards.watch().everyMs(), System::nanoTime));
     }

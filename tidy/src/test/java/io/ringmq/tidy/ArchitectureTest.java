@@ -6,11 +6,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -22,14 +24,23 @@ import io.ringmq.broker.feature.Feature;
 import io.ringmq.client.internal.Internal;
 import io.ringmq.client.producer.SendException;
 import io.ringmq.client.route.TopicNotFoundException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The arrows of ARCHITECTURE.md and the house rules that byte code shows. Each rule says what to do instead. */
 class ArchitectureTest {
     private static final int MAX_CONSTRUCTOR_PARAMETERS = 6;
     private static final int MAX_INTERFACE_METHODS = 10;
+
+    /** Beside features: classes that join the parts of a ring, or of a feature. */
+    private static final Set<String> WIRING =
+            Set.of("io.ringmq.broker.ring.RingFeatures", "io.ringmq.broker.pop.PopService");
 
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -51,6 +62,35 @@ class ArchitectureTest {
                         fewConstructorParameters(),
                         smallInterfaces())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+    }
+
+    /** A record of services hides parameters from the rule about constructors. A new one needs a meaning of its own. */
+    @Test
+    void recordsOfServicesAreCounted() {
+        List<String> bundles = classes.stream()
+                .filter(type -> type.isRecord()
+                        && type.getPackageName().startsWith("io.ringmq.broker")
+                        && type.getInterfaces().isEmpty())
+                .filter(type -> type.getFields().stream()
+                                .filter(ArchitectureTest::isService)
+                                .count()
+                        >= 3)
+                .map(JavaClass::getSimpleName)
+                .sorted()
+                .toList();
+        assertEquals(
+                List.of("AccessControl", "Producers", "RetainedLog", "RingParts", "RingRuntime", "Services"), bundles);
+    }
+
+    private static boolean isService(JavaField field) {
+        JavaClass type = field.getRawType();
+        return !field.getModifiers().contains(JavaModifier.STATIC)
+                && !type.isRecord()
+                && !type.isEnum()
+                && (type.getName().startsWith("io.ringmq.")
+                        || type.getPackageName().equals("java.util.function")
+                        || type.isEquivalentTo(Clock.class)
+                        || type.isEquivalentTo(Executor.class));
     }
 
     private static ArchRule arrows() {
@@ -204,7 +244,7 @@ class ArchitectureTest {
                         JavaClass owner = constructor.getOwner();
                         return !owner.isRecord()
                                 && !owner.isAssignableTo(Feature.class)
-                                && !owner.getName().equals("io.ringmq.broker.ring.RingFeatures")
+                                && !WIRING.contains(owner.getName())
                                 && !owner.isEnum()
                                 && !owner.isAnonymousClass()
                                 && !owner.isLocalClass();

@@ -85,7 +85,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
                 found.endedMs() == Scrubber.Findings.NEVER ? -1 : Math.max(0, clock.millis() - found.endedMs()),
                 found.readBytes(),
                 found.damaged(),
-                found.mended());
+                found.repaired());
     }
 
     private static ReplicaStatusBody.PeerView peer(Progress progress) {

@@ -44,7 +44,12 @@ public final class DeadlineScheduler {
     private final String what;
     private final Proposer proposals;
     private final Source source;
-    private final Time time;
+    private final Clock clock;
+    private final Timer timer;
+
+    /** Runs reads of log and state; must not reject. */
+    private final Executor executor;
+
     private Phase phase = Phase.IDLE;
     private Timer.@Nullable Timeout alarm;
     private long alarmMs;
@@ -68,24 +73,20 @@ public final class DeadlineScheduler {
      */
     public record Round(List<ProposedRecord> records, Consumer<List<@Nullable Object>> applied) {}
 
-    /**
-     * What time takes.
-     *
-     * @param executor runs reads of log and state; must not reject
-     */
-    public record Time(Clock clock, Timer timer, Executor executor) {}
-
     /** @param what waits, for the log */
-    public DeadlineScheduler(String what, Proposer proposals, Source source, Time time) {
+    public DeadlineScheduler(
+            String what, Proposer proposals, Source source, Clock clock, Timer timer, Executor executor) {
         this.what = what;
         this.proposals = proposals;
         this.source = source;
-        this.time = time;
+        this.clock = clock;
+        this.timer = timer;
+        this.executor = executor;
     }
 
     /** This node leads: what waited under the one before may be due. */
     public void leaderStarted() {
-        wakeBy(time.clock.millis());
+        wakeBy(clock.millis());
     }
 
     /** Something waits that is due then. Cheap, and may be called often. */
@@ -104,12 +105,12 @@ public final class DeadlineScheduler {
     /** Something waits that is due after all that waited before. As cheap as {@link #wakeBy}. */
     public synchronized void laterWaits() {
         if (phase != Phase.SLEEPING) {
-            wakeBy(time.clock.millis());
+            wakeBy(clock.millis());
         }
     }
 
     private void sleepUntil(long dueMs) {
-        sleep(Math.max(1, Math.min(MAX_SLEEP_MS, dueMs - time.clock.millis())));
+        sleep(Math.max(1, Math.min(MAX_SLEEP_MS, dueMs - clock.millis())));
     }
 
     private synchronized void sleep(long delayMs) {
@@ -117,8 +118,8 @@ public final class DeadlineScheduler {
             alarm.cancel();
         }
         phase = Phase.SLEEPING;
-        alarmMs = time.clock.millis() + delayMs;
-        alarm = time.timer.after(delayMs, this::alarmed);
+        alarmMs = clock.millis() + delayMs;
+        alarm = timer.after(delayMs, this::alarmed);
     }
 
     /** An alarm that was cancelled too late comes as well, and finds the work begun. */
@@ -135,7 +136,7 @@ public final class DeadlineScheduler {
         }
         phase = Phase.WORKING;
         wantedMs = NOTHING_WAITS;
-        time.executor.execute(this::look);
+        executor.execute(this::look);
     }
 
     private void look() {
@@ -144,7 +145,7 @@ public final class DeadlineScheduler {
                 rest();
                 return;
             }
-            Round round = source.look(time.clock.millis());
+            Round round = source.look(clock.millis());
             if (round.records.isEmpty()) {
                 waitFor(source.earliestMs());
             } else {

@@ -6,7 +6,6 @@ import io.ringmq.broker.admin.AdminNode;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.config.Member;
 import io.ringmq.broker.config.RingEndpoint;
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.ScheduledTimer;
 import io.ringmq.broker.retention.Retention;
 import io.ringmq.broker.scrub.Scrubber;
@@ -115,8 +114,10 @@ public final class BrokerProcess implements AutoCloseable {
         Scrubber scrubber = new Scrubber(
                 () -> rings.stream().flatMap(RingSlot::scrubbed).toList(),
                 SCRUB_BYTES_PER_SECOND,
-                new Scrubber.Time(
-                        Clock.systemUTC(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), timer, executor));
+                Clock.systemUTC(),
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                timer,
+                executor);
         AdminAccess admin = admin(
                 data,
                 new ThisNode(
@@ -133,7 +134,9 @@ public final class BrokerProcess implements AutoCloseable {
         Member self = config.node().self();
         RaftHost host = closing.add(RaftHost.start(RaftHostOptions.of(
                         new RaftPeer(self.host(), self.port()), config.network().bindAddress())
-                .withGuards(Guards.defaults().withUnfit(space::closedBecause).withBootId(BootId.read()))
+                .withGuards(Guards.defaults()
+                        .withIneligibility(space::closedBecause)
+                        .withBootId(BootId.read()))
                 .withTls(raftTls)));
         if (http != null) {
             LOG.info("HTTP on port {}", http.start());
@@ -230,7 +233,9 @@ public final class BrokerProcess implements AutoCloseable {
         Retention retention = new Retention(
                 config.storage().retention(),
                 data::usage,
-                new DeadlineScheduler.Time(Clock.system(ZoneId.systemDefault()), timer, executor),
+                Clock.system(ZoneId.systemDefault()),
+                timer,
+                executor,
                 () -> rings.stream().flatMap(RingSlot::retained).toList());
         closing.add(retention).every(RETENTION_INTERVAL_MS);
     }

@@ -40,20 +40,20 @@ public final class AssignmentHandler implements RequestHandler {
     @Override
     public void handle(Command request, Responder responder) {
         QueryAssignmentBody asked = QueryAssignmentBody.decode(request.body());
-        Sharing sharing = Sharing.named(asked.strategyName());
-        if (sharing == null) {
+        AllocationStrategy strategy = AllocationStrategy.named(asked.strategyName());
+        if (strategy == null) {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER,
                     "this broker shares queues by AVG or AVG_BY_CIRCLE, not by " + asked.strategyName());
         }
         queues.of(asked.topic())
-                .whenComplete((found, failure) -> responder.reply(answer(request, asked, sharing, found, failure)));
+                .whenComplete((found, failure) -> responder.reply(answer(request, asked, strategy, found, failure)));
     }
 
     private Command answer(
             Command request,
             QueryAssignmentBody asked,
-            Sharing sharing,
+            AllocationStrategy strategy,
             @Nullable List<MessageQueue> found,
             @Nullable Throwable failure) {
         if (found == null) {
@@ -65,7 +65,7 @@ public final class AssignmentHandler implements RequestHandler {
             return request.reply(
                     ResponseCode.TOPIC_NOT_EXIST, "topic[" + asked.topic() + "] not exist, apply first please!");
         }
-        List<QueueAssignment> assignments = assignments(asked, sharing, found);
+        List<QueueAssignment> assignments = assignments(asked, strategy, found);
         if (assignments == null) {
             return request.reply(
                     ResponseCode.CONSUMER_NOT_ONLINE,
@@ -77,7 +77,7 @@ public final class AssignmentHandler implements RequestHandler {
     }
 
     private @Nullable List<QueueAssignment> assignments(
-            QueryAssignmentBody asked, Sharing sharing, List<MessageQueue> all) {
+            QueryAssignmentBody asked, AllocationStrategy strategy, List<MessageQueue> all) {
         if (asked.messageModel() == MessageModel.BROADCASTING) {
             return pulled(all);
         }
@@ -90,9 +90,9 @@ public final class AssignmentHandler implements RequestHandler {
         }
         PopCommand.Mode mode = pops.mode(asked.consumerGroup(), asked.topic());
         if (!mode.pop() || TopicNames.isRetry(asked.topic())) {
-            return pulled(sharing.of(consumer, consumers.size(), all));
+            return pulled(strategy.of(consumer, consumers.size(), all));
         }
-        return sharing.popped(consumer, consumers.size(), all, mode.shareQueues()).stream()
+        return strategy.popped(consumer, consumers.size(), all, mode.shareQueues()).stream()
                 .map(queue -> new QueueAssignment(queue, RequestMode.POP))
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.ringmq.broker.pop;
 
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Proposals;
@@ -48,11 +47,7 @@ public final class PopFeature implements Feature.Arrivals {
             RingRuntime runtime) {
         this.relay = relay;
         polling = new PopPolling(waiting, runtime.timer(), runtime.executor());
-        revival = new Revival(
-                proposals,
-                pops,
-                new RevivedMessages(view, stored, records, topics),
-                new DeadlineScheduler.Time(runtime.clock(), runtime.timer(), runtime.executor()));
+        revival = new Revival(proposals, pops, new RevivedMessages(view, stored, records, topics), runtime);
         PopTimes times = new PopTimes(runtime.clock());
         PopChecks checks = new PopChecks(view, topics);
         PopSelector selector = new PopSelector(view, pops, stored, group.log()::endOffset, limits);
@@ -62,7 +57,9 @@ public final class PopFeature implements Feature.Arrivals {
                 selector,
                 new PopAnswers(stored, ringName, traffic),
                 polling,
-                new PopService.Time(times, revival, runtime.executor()));
+                times,
+                revival,
+                runtime.executor());
         pop = new PopHandler(checks, service, times, limits);
         acks = new AckHandlers(proposals, checks, view, service);
         change = new ChangeInvisibleTimeHandler(proposals, checks, service, times, revival);

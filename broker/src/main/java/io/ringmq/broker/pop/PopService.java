@@ -41,15 +41,13 @@ final class PopService {
     private final PopSelector selector;
     private final PopAnswers answers;
     private final PopPolling polling;
-    private final Time time;
-    private final Set<GroupQueue> taken = ConcurrentHashMap.newKeySet();
+    private final PopTimes times;
+    private final Revival revival;
 
-    /**
-     * What time takes.
-     *
-     * @param executor runs reads of the log; must not reject
-     */
-    record Time(PopTimes times, Revival revival, Executor executor) {}
+    /** Runs reads of the log; must not reject. */
+    private final Executor executor;
+
+    private final Set<GroupQueue> taken = ConcurrentHashMap.newKeySet();
 
     PopService(
             Proposals proposals,
@@ -57,13 +55,17 @@ final class PopService {
             PopSelector selector,
             PopAnswers answers,
             PopPolling polling,
-            Time time) {
+            PopTimes times,
+            Revival revival,
+            Executor executor) {
         this.proposals = proposals;
         this.pops = pops;
         this.selector = selector;
         this.answers = answers;
         this.polling = polling;
-        this.time = time;
+        this.times = times;
+        this.revival = revival;
+        this.executor = executor;
     }
 
     void serve(PopRequest pop) {
@@ -95,9 +97,9 @@ final class PopService {
     }
 
     private long popTimeMs(List<PopSelection> chosen) {
-        long popTimeMs = time.times.nextMs();
+        long popTimeMs = times.nextMs();
         for (PopSelection selection : chosen) {
-            popTimeMs = Math.max(popTimeMs, time.times.nextMsAfter(selector.lastPopTimeMs(selection.queue())));
+            popTimeMs = Math.max(popTimeMs, times.nextMsAfter(selector.lastPopTimeMs(selection.queue())));
         }
         return popTimeMs;
     }
@@ -137,7 +139,7 @@ final class PopService {
         }
         boolean kept = false;
         try {
-            if (selector.isBlocked(queue, time.times.nowMs(), pop.attemptId())) {
+            if (selector.isBlocked(queue, times.nowMs(), pop.attemptId())) {
                 return null;
             }
             PopSelection selection = selector.select(queue, pop, room, roomBytes);
@@ -152,7 +154,7 @@ final class PopService {
 
     private void waitOrAnswer(PopRequest pop) {
         PopMessageHeader header = pop.header();
-        long nowMs = time.times.nowMs();
+        long nowMs = times.nowMs();
         if (pop.deadlineMs() <= nowMs) {
             timedOut(pop);
             return;
@@ -192,7 +194,7 @@ final class PopService {
     /** Wakes somebody for each queue with messages. One that is taken has somebody who calls this when it is free. */
     private void wakeIfMore(String group, String topic, List<GroupQueue> queues) {
         for (GroupQueue queue : queues) {
-            if (!taken.contains(queue) && selector.hasMore(queue, time.times.nowMs(), "")) {
+            if (!taken.contains(queue) && selector.hasMore(queue, times.nowMs(), "")) {
                 polling.wake(group, topic, queue);
             }
         }
@@ -259,9 +261,9 @@ final class PopService {
             }
             release();
             if (!pop.header().order()) {
-                time.revival.wakeBy(popTimeMs + pop.header().invisibleMs());
+                revival.wakeBy(popTimeMs + pop.header().invisibleMs());
             }
-            time.executor.execute(() -> guarded(pop, () -> goOn(granted)));
+            executor.execute(() -> guarded(pop, () -> goOn(granted)));
         }
 
         private void goOn(List<PopSelection> granted) {

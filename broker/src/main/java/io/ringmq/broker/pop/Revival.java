@@ -2,6 +2,7 @@ package io.ringmq.broker.pop;
 
 import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.RingRuntime;
 
 /** Has popped messages delivered again whose invisible time is over, on the leader. Thread-safe. */
 public final class Revival {
@@ -10,8 +11,14 @@ public final class Revival {
 
     private final DeadlineScheduler work;
 
-    public Revival(Proposals proposals, PopView pops, RevivedMessages messages, DeadlineScheduler.Time time) {
-        work = new DeadlineScheduler("popped messages", proposals, new InFlight(pops, messages), time);
+    public Revival(Proposals proposals, PopView pops, RevivedMessages messages, RingRuntime runtime) {
+        work = new DeadlineScheduler(
+                "popped messages",
+                proposals,
+                new InFlight(pops, messages),
+                runtime.clock(),
+                runtime.timer(),
+                runtime.executor());
     }
 
     /** This node leads: what was popped from the one before may be due. */

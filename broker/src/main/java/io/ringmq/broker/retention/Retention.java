@@ -1,11 +1,11 @@
 package io.ringmq.broker.retention;
 
 import io.ringmq.broker.config.RetentionSettings;
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.DiskUsage;
 import io.ringmq.broker.feature.Timer;
 import io.ringmq.store.commitlog.LogFailedException;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,9 @@ public final class Retention implements AutoCloseable {
 
     private final RetentionRules rules;
     private final Gauge disk;
-    private final DeadlineScheduler.Time time;
+    private final Clock clock;
+    private final Timer timer;
+    private final Executor executor;
     private final Supplier<List<RetainedLog>> openLogs;
     /** Where each log began when its index was last trimmed. */
     private final Map<String, Long> trimmedTo = new HashMap<>();
@@ -48,26 +51,32 @@ public final class Retention implements AutoCloseable {
 
     /** The logs are asked for each time, because a ring can be closed and opened again. */
     public Retention(
-            RetentionSettings settings, Gauge disk, DeadlineScheduler.Time time, Supplier<List<RetainedLog>> openLogs) {
+            RetentionSettings settings,
+            Gauge disk,
+            Clock clock,
+            Timer timer,
+            Executor executor,
+            Supplier<List<RetainedLog>> openLogs) {
         this.rules = new RetentionRules(settings);
         this.disk = disk;
-        this.time = time;
+        this.clock = clock;
+        this.timer = timer;
+        this.executor = executor;
         this.openLogs = openLogs;
     }
 
     /** Looks at the logs at this interval from now on; a failure does not keep it from looking again. */
     public void every(long intervalMs) {
         if (!stopped) {
-            Timer.Timeout unused = time.timer()
-                    .after(
-                            intervalMs,
-                            () -> time.executor().execute(() -> {
-                                try {
-                                    run();
-                                } finally {
-                                    every(intervalMs);
-                                }
-                            }));
+            Timer.Timeout unused = timer.after(
+                    intervalMs,
+                    () -> executor.execute(() -> {
+                        try {
+                            run();
+                        } finally {
+                            every(intervalMs);
+                        }
+                    }));
         }
     }
 
@@ -77,7 +86,7 @@ public final class Retention implements AutoCloseable {
             return;
         }
         try {
-            ZonedDateTime now = ZonedDateTime.now(time.clock());
+            ZonedDateTime now = ZonedDateTime.now(clock);
             List<RetainedLog> logs = openLogs.get();
             List<LogContents> contents = new ArrayList<>();
             for (RetainedLog log : logs) {

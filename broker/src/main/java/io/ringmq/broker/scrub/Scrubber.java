@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads every sealed segment of the logs of a node once a day and verifies it, at a bounded rate. Damage is mended from
+ * Reads every sealed segment of the logs of a node once a day and verifies it, at a bounded rate. Damage is repaired from
  * another replica, and reported in the node's log.
  *
  * <pre>
@@ -30,16 +30,27 @@ public final class Scrubber implements AutoCloseable {
 
     private final Supplier<List<ScrubbedLog>> logs;
     private final long bytesPerSecond;
-    private final Time time;
+
+    /** Tells when a pass has ended. */
+    private final Clock clock;
+
+    /** Measures when the next one is due, by a clock that nobody sets. */
+    private final LongSupplier uptimeMs;
+
+    private final Timer timer;
+
+    /** Runs reads of the log; must not reject. */
+    private final Executor executor;
+
     private final Deque<ScrubbedLog> left = new ArrayDeque<>();
     private long position;
     private long passBeganMs;
     private long passEndedMs = Findings.NEVER;
     private long passBytes;
     private int passDamage;
-    private int passMended;
-    /** Where the last damage was mended; met again, it is left for the next pass. */
-    private long mendedOffset;
+    private int passRepaired;
+    /** Where the last damage was repaired; met again, it is left for the next pass. */
+    private long repairedOffset;
 
     private boolean stopped;
     /** Of the last portion that came to its end, for those who must not wait for a disk. */
@@ -48,42 +59,42 @@ public final class Scrubber implements AutoCloseable {
     /**
      * A log to look after.
      *
-     * @param mender mends the damage that begins at a physical offset; false if it stays
+     * @param repair repairs the damage that begins at a physical offset; false if it stays
      */
-    public record ScrubbedLog(String ring, CommitLog log, LongPredicate mender) {}
-
-    /**
-     * What time takes.
-     *
-     * @param clock tells when a pass has ended
-     * @param uptimeMs measures when the next one is due, by a clock that nobody sets
-     * @param executor runs reads of the log; must not reject
-     */
-    public record Time(Clock clock, LongSupplier uptimeMs, Timer timer, Executor executor) {}
+    public record ScrubbedLog(String ring, CommitLog log, LongPredicate repair) {}
 
     /**
      * @param logs asked for at the start of each pass
      * @param bytesPerSecond read at most, give or take a frame; a pass over more than a day's worth takes longer
      */
-    public Scrubber(Supplier<List<ScrubbedLog>> logs, long bytesPerSecond, Time time) {
+    public Scrubber(
+            Supplier<List<ScrubbedLog>> logs,
+            long bytesPerSecond,
+            Clock clock,
+            LongSupplier uptimeMs,
+            Timer timer,
+            Executor executor) {
         this.logs = logs;
         this.bytesPerSecond = bytesPerSecond;
-        this.time = time;
+        this.clock = clock;
+        this.uptimeMs = uptimeMs;
+        this.timer = timer;
+        this.executor = executor;
     }
 
     /** Begins the first pass after a while, and one a day from then on. */
     public void startAfter(long delayMs) {
-        Timer.Timeout unused = time.timer.after(delayMs, () -> time.executor.execute(this::beginPass));
+        Timer.Timeout unused = timer.after(delayMs, () -> executor.execute(this::beginPass));
     }
 
     private synchronized void beginPass() {
         if (stopped) {
             return;
         }
-        passBeganMs = time.uptimeMs.getAsLong();
+        passBeganMs = uptimeMs.getAsLong();
         passBytes = 0;
         passDamage = 0;
-        passMended = 0;
+        passRepaired = 0;
         left.addAll(logs.get());
         beginLog();
         goOn();
@@ -92,7 +103,7 @@ public final class Scrubber implements AutoCloseable {
     private void beginLog() {
         ScrubbedLog next = left.peek();
         position = next == null ? 0 : next.log().startOffset();
-        mendedOffset = ScrubStep.SOUND;
+        repairedOffset = ScrubStep.SOUND;
     }
 
     private void goOn() {
@@ -101,13 +112,13 @@ public final class Scrubber implements AutoCloseable {
                     "scrubbed {} bytes of sealed segments, {} places were damaged, {} of them are mended",
                     passBytes,
                     passDamage,
-                    passMended);
-            passEndedMs = time.clock.millis();
-            startAfter(Math.max(PORTION_INTERVAL_MS, passBeganMs + PASS_INTERVAL_MS - time.uptimeMs.getAsLong()));
+                    passRepaired);
+            passEndedMs = clock.millis();
+            startAfter(Math.max(PORTION_INTERVAL_MS, passBeganMs + PASS_INTERVAL_MS - uptimeMs.getAsLong()));
         } else {
-            Timer.Timeout unused = time.timer.after(PORTION_INTERVAL_MS, () -> time.executor.execute(this::portion));
+            Timer.Timeout unused = timer.after(PORTION_INTERVAL_MS, () -> executor.execute(this::portion));
         }
-        findings = new Findings(passEndedMs, passBytes, passDamage, passMended);
+        findings = new Findings(passEndedMs, passBytes, passDamage, passRepaired);
     }
 
     private synchronized void portion() {
@@ -130,7 +141,7 @@ public final class Scrubber implements AutoCloseable {
             ScrubStep step = current.log().scrub(from, maxBytes);
             position = step.nextOffset();
             if (step.isDamaged()) {
-                mend(current, step);
+                repair(current, step);
             } else if (position == from) {
                 endLog();
             }
@@ -143,12 +154,12 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    private void mend(ScrubbedLog current, ScrubStep step) {
+    private void repair(ScrubbedLog current, ScrubStep step) {
         passDamage++;
         long offset = step.damagedOffset();
-        if (offset != mendedOffset && current.mender().test(offset)) {
-            passMended++;
-            mendedOffset = offset;
+        if (offset != repairedOffset && current.repair().test(offset)) {
+            passRepaired++;
+            repairedOffset = offset;
             // There may be more damage in the same segment.
             position = offset;
             LOG.warn(
@@ -176,9 +187,9 @@ public final class Scrubber implements AutoCloseable {
      *
      * @param endedMs when the last pass came to its end, milliseconds since 1970; {@link #NEVER} if none has
      * @param damaged places
-     * @param mended those of them that are mended
+     * @param repaired those of them that are repaired
      */
-    public record Findings(long endedMs, long readBytes, int damaged, int mended) {
+    public record Findings(long endedMs, long readBytes, int damaged, int repaired) {
         public static final long NEVER = -1;
     }
 

@@ -2,6 +2,7 @@ package io.ringmq.broker.timer;
 
 import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.RingRuntime;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.RingView;
@@ -29,13 +30,14 @@ public final class DelayDelivery {
             RingView view,
             StoredMessages stored,
             MessageRecords records,
-            DeadlineScheduler.Time time,
+            RingRuntime runtime,
             int levelCount) {
         this.proposals = proposals;
         for (int queueId = 0; queueId < levelCount; queueId++) {
             DueMessages due = new DueMessages(view, stored, records, queueId);
             queues.add(due);
-            levels.add(new DeadlineScheduler("messages of " + due, proposals, due, time));
+            levels.add(new DeadlineScheduler(
+                    "messages of " + due, proposals, due, runtime.clock(), runtime.timer(), runtime.executor()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.ringmq.broker.timer;
 
 import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.RingRuntime;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.timer.Timers.PendingTimer;
@@ -36,11 +37,12 @@ public final class TimerDelivery {
     private final MessageRecords records;
     private final DeadlineScheduler work;
 
-    public TimerDelivery(Proposals proposals, Timers timers, MessageRecords records, DeadlineScheduler.Time time) {
+    public TimerDelivery(Proposals proposals, Timers timers, MessageRecords records, RingRuntime runtime) {
         this.proposals = proposals;
         this.timers = timers;
         this.records = records;
-        this.work = new DeadlineScheduler("timed messages", proposals, new Waiting(), time);
+        this.work = new DeadlineScheduler(
+                "timed messages", proposals, new Waiting(), runtime.clock(), runtime.timer(), runtime.executor());
     }
 
     /** This node leads: what was set before may be due. */

@@ -1,6 +1,5 @@
 package io.ringmq.broker.timer;
 
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Proposals;
@@ -34,9 +33,9 @@ public final class TimerFeature implements Feature.Arrivals {
             long maxDelayMs,
             LeaderRelay relay,
             RingRuntime runtime) {
-        DeadlineScheduler.Time time = new DeadlineScheduler.Time(runtime.clock(), runtime.timer(), runtime.executor());
-        delayed = new DelayDelivery(proposals, view, stored, records, time, DelayLevels.MAX_LEVELS);
-        timed = new TimerDelivery(proposals, timers, records, time);
+
+        delayed = new DelayDelivery(proposals, view, stored, records, runtime, DelayLevels.MAX_LEVELS);
+        timed = new TimerDelivery(proposals, timers, records, runtime);
         timers.onSet(timed::timersSet);
         RecallHandler own = new RecallHandler(proposals, view, ringName, runtime.clock(), maxDelayMs);
         recall = TraceFields.telling(relay.relaying(own, PATIENCE_MS));

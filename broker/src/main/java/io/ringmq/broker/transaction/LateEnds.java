@@ -1,6 +1,5 @@
 package io.ringmq.broker.transaction;
 
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.Timer;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
@@ -9,6 +8,8 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Connection;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import java.time.Clock;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +35,17 @@ final class LateEnds implements RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LateEnds.class);
 
     private final RequestHandler relaying;
-    private final DeadlineScheduler.Time time;
+    private final Clock clock;
+    private final Timer timer;
+    private final Executor executor;
     private final AtomicInteger waiting = new AtomicInteger();
 
     /** @param relaying serves what it can here, and passes on the rest */
-    LateEnds(RequestHandler relaying, DeadlineScheduler.Time time) {
+    LateEnds(RequestHandler relaying, Clock clock, Timer timer, Executor executor) {
         this.relaying = relaying;
-        this.time = time;
+        this.clock = clock;
+        this.timer = timer;
+        this.executor = executor;
     }
 
     @Override
@@ -50,7 +55,7 @@ final class LateEnds implements RequestHandler {
             return;
         }
         waiting.incrementAndGet();
-        new Waiting(request.answered(), responder.connection(), time.clock().millis() + PATIENCE_MS).run();
+        new Waiting(request.answered(), responder.connection(), clock.millis() + PATIENCE_MS).run();
     }
 
     /** Hears the answer in place of the producer. */
@@ -82,9 +87,8 @@ final class LateEnds implements RequestHandler {
 
         @Override
         public void reply(Command answer) {
-            if (mayChange(answer) && time.clock().millis() < deadlineMs) {
-                Timer.Timeout unused =
-                        time.timer().after(RETRY_MS, () -> time.executor().execute(this));
+            if (mayChange(answer) && clock.millis() < deadlineMs) {
+                Timer.Timeout unused = timer.after(RETRY_MS, () -> executor.execute(this));
                 return;
             }
             waiting.decrementAndGet();

@@ -65,7 +65,9 @@ public final class TransactionFeature implements Feature {
                         questions,
                         () -> settings.changedBy(view.changedSettings()),
                         proposals::hasRoom),
-                new DeadlineScheduler.Time(runtime.clock(), runtime.timer(), runtime.executor()));
+                runtime.clock(),
+                runtime.timer(),
+                runtime.executor());
         transactions.onBegun(firstCheckMs -> {
             if (proposals.isLeader()) {
                 checks.wakeBy(firstCheckMs);
@@ -73,7 +75,9 @@ public final class TransactionFeature implements Feature {
         });
         end = new LateEnds(
                 relay.relaying(new EndTransactionHandler(proposals, view, transactions, ends, rights), PATIENCE_MS),
-                new DeadlineScheduler.Time(runtime.steadyClock(), runtime.timer(), runtime.executor()));
+                runtime.steadyClock(),
+                runtime.timer(),
+                runtime.executor());
         resume =
                 relay.relaying(proposals.storing(new ResumeCheckHandler(proposals, view, stored, halves)), PATIENCE_MS);
     }

@@ -40,8 +40,7 @@ class DeadlineSchedulerTest {
     private final DeadlineScheduler work = work(timer, Runnable::run);
 
     private DeadlineScheduler work(Timer alarms, Executor executor) {
-        return new DeadlineScheduler(
-                "numbers", leadership, waiting, new DeadlineScheduler.Time(clock, alarms, executor));
+        return new DeadlineScheduler("numbers", leadership, waiting, clock, alarms, executor);
     }
 
     /** The timer's clock, set wrong. */

@@ -122,9 +122,9 @@ class AssignmentHandlerTest {
     @Test
     void moreNeighboursThanQueues() {
         List<MessageQueue> one = List.of(new MessageQueue("t", "b", 0));
-        assertEquals(List.of(one.get(0)), List.copyOf(Sharing.AVG.popped(3, 5, one, 1)));
-        assertEquals(0, Sharing.AVG.popped(3, 5, List.of(), 1).size());
-        assertNull(Sharing.named("BY_GUESS"));
+        assertEquals(List.of(one.get(0)), List.copyOf(AllocationStrategy.AVG.popped(3, 5, one, 1)));
+        assertEquals(0, AllocationStrategy.AVG.popped(3, 5, List.of(), 1).size());
+        assertNull(AllocationStrategy.named("BY_GUESS"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.config.RetentionSettings;
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.feature.DiskUsage;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -28,7 +27,9 @@ class RetentionTest {
             new RetentionSettings(
                     72, Set.of(4), 5 * TestRing.SEGMENT_BYTES, new RetentionSettings.DiskRatios(75, 85, 90)),
             this::usage,
-            new DeadlineScheduler.Time(ring.timer, ring.timer, Runnable::run),
+            ring.timer,
+            ring.timer,
+            Runnable::run,
             () -> List.of(new RetainedLog(
                     "ring-0",
                     log,

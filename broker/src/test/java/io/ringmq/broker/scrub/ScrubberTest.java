@@ -32,7 +32,10 @@ class ScrubberTest {
                     new Scrubber.ScrubbedLog("one", log(one), this::mend),
                     new Scrubber.ScrubbedLog("other", log(other), offset -> false)),
             RATE,
-            new Scrubber.Time(timer, timer::millis, timer, Runnable::run));
+            timer,
+            timer::millis,
+            timer,
+            Runnable::run);
 
     private static CommitLog log(TestRing ring) {
         return ring.ring().group().log();
@@ -100,7 +103,7 @@ class ScrubberTest {
         };
         timer.advance(DELAY_MS + 60_000);
         assertEquals(2, scrubber.findings().damaged());
-        assertEquals(2, scrubber.findings().mended());
+        assertEquals(2, scrubber.findings().repaired());
         assertEquals(2, asked.size());
         timer.advance(DAY_MS);
         assertEquals(0, scrubber.findings().damaged());
@@ -112,7 +115,7 @@ class ScrubberTest {
         healer = () -> true;
         timer.advance(DELAY_MS + 60_000);
         assertEquals(2, scrubber.findings().damaged());
-        assertEquals(1, scrubber.findings().mended());
+        assertEquals(1, scrubber.findings().repaired());
         assertEquals(1, timer.pending(), "waits for the next day");
     }
 

@@ -3,7 +3,6 @@ package io.ringmq.broker.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.ringmq.broker.feature.DeadlineScheduler;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.ManualTimer;
 import io.ringmq.broker.twin.Reply;
@@ -29,7 +28,9 @@ class LateEndsTest {
                 tried.add(request);
                 responder.reply(leader.apply(request));
             },
-            new DeadlineScheduler.Time(timer, timer, Runnable::run));
+            timer,
+            timer,
+            Runnable::run);
 
     private void say(Command request) {
         ends.handle(request, new Reply(new FakeConnection(5_000)));

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How the consumers of a group share queues; the rules of RocketMQ, so that brokers and clients come to the same. */
-enum Sharing {
+enum AllocationStrategy {
     /** Each consumer has neighbouring queues. */
     AVG {
         @Override
@@ -37,10 +37,10 @@ enum Sharing {
     abstract List<MessageQueue> of(int consumer, int consumers, List<MessageQueue> queues);
 
     /** The rule of this name; null if there is none. */
-    static @Nullable Sharing named(String name) {
-        for (Sharing sharing : values()) {
-            if (sharing.name().equals(name)) {
-                return sharing;
+    static @Nullable AllocationStrategy named(String name) {
+        for (AllocationStrategy strategy : values()) {
+            if (strategy.name().equals(name)) {
+                return strategy;
             }
         }
         return null;
