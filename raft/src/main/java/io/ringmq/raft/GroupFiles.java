@@ -1,6 +1,7 @@
 package io.ringmq.raft;
 
 import io.ringmq.raft.install.PeerRepair;
+import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.raft.storage.BootFile;
 import io.ringmq.raft.storage.DiskWait;
 import io.ringmq.raft.storage.GroupStorage;
@@ -11,6 +12,8 @@ import io.ringmq.store.commitlog.CorruptLogException;
 import io.ringmq.store.commitlog.FlushMode;
 import io.ringmq.store.commitlog.FrameSource;
 import io.ringmq.store.commitlog.LogFailedException;
+import io.ringmq.store.disk.Disk;
+import io.ringmq.store.disk.TimedDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -32,10 +35,18 @@ final class GroupFiles implements AutoCloseable {
     private final DiskWait forces;
     private final BootFile boot;
     private final PeerRepair repair;
+    private final GroupStats stats;
     private boolean closed;
 
-    private GroupFiles(CommitLog log, RaftMetaFile meta, BootFile boot, LongSupplier nanoClock, PeerRepair repair) {
+    private GroupFiles(
+            CommitLog log,
+            RaftMetaFile meta,
+            BootFile boot,
+            LongSupplier nanoClock,
+            PeerRepair repair,
+            GroupStats stats) {
         this.log = log;
+        this.stats = stats;
         this.repair = repair;
         this.meta = meta;
         this.boot = boot;
@@ -56,10 +67,12 @@ final class GroupFiles implements AutoCloseable {
             Executor background,
             @Nullable String bootId,
             LongSupplier nanoClock,
-            PeerRepair repair) {
+            PeerRepair repair,
+            GroupStats stats) {
+        Disk disk = new TimedDisk(options.disk(), stats.fsync()::start, stats.fsync()::ended);
         CommitLog log;
         try {
-            log = repair.open(replicas -> openLog(options, background, repair, replicas));
+            log = repair.open(replicas -> openLog(options, disk, background, repair, replicas));
         } catch (IOException | CorruptLogException | LogFailedException e) {
             throw new RaftStartException("group " + options.name() + ": cannot open the log: " + e.getMessage(), e);
         }
@@ -73,7 +86,8 @@ final class GroupFiles implements AutoCloseable {
             requireMembers(options.name(), log);
             RaftMetaFile meta = RaftMetaFile.open(options.disk());
             checkTerms(options.name(), log, meta);
-            return new GroupFiles(log, meta, boot(options, log, bootId), nanoClock, repair);
+            log.addStoredListener(stats.appends()::stored);
+            return new GroupFiles(log, meta, boot(options, log, bootId), nanoClock, repair, stats);
         } catch (IOException | LogFailedException e) {
             log.close();
             throw new RaftStartException(
@@ -105,9 +119,9 @@ final class GroupFiles implements AutoCloseable {
 
     /** Reads what a start reads at any rate, so that damage there is found while other replicas are waited for. */
     private static CommitLog openLog(
-            RaftGroupOptions options, Executor background, PeerRepair repair, List<FrameSource> replicas)
+            RaftGroupOptions options, Disk disk, Executor background, PeerRepair repair, List<FrameSource> replicas)
             throws IOException {
-        CommitLog log = CommitLog.open(options.disk(), options.log(), background, replicas);
+        CommitLog log = CommitLog.open(disk, options.log(), background, replicas);
         try {
             long term = repair.reading(log, () -> log.term(log.lastIndex()));
             int configurations = repair.reading(log, log::confFrames).size();
@@ -137,6 +151,10 @@ final class GroupFiles implements AutoCloseable {
     /** What reads the log where it may be damaged. */
     PeerRepair repair() {
         return repair;
+    }
+
+    GroupStats stats() {
+        return stats;
     }
 
     RaftMetaFile meta() {

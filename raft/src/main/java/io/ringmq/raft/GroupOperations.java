@@ -1,6 +1,7 @@
 package io.ringmq.raft;
 
 import io.ringmq.raft.snapshot.Snapshots;
+import io.ringmq.raft.stats.GroupStats;
 
 /** What operators ask of a group on this node. Thread-safe; no method blocks except {@link #repair}. */
 public interface GroupOperations {
@@ -10,6 +11,9 @@ public interface GroupOperations {
 
     /** Whether this node stands for election. */
     Candidacy candidacy();
+
+    /** What this replica has measured. */
+    GroupStats stats();
 
     /**
      * Repairs damage in this replica's log with the bytes of another replica. Blocks for the network, some seconds at most

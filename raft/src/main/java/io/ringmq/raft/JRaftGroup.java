@@ -11,6 +11,7 @@ import io.ringmq.raft.ParticipationRule.Stage;
 import io.ringmq.raft.ProposalBatch.BatchClosure;
 import io.ringmq.raft.ProposalException.OutcomeUnknownException;
 import io.ringmq.raft.snapshot.Snapshots;
+import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
@@ -54,6 +55,7 @@ final class JRaftGroup implements RaftGroup {
     }
 
     private void replicate(ProposalBatch batch, long term) {
+        batch.departed(stats().quorum().start());
         Task task = new Task(batch.body(), new BatchClosure(batch, accumulator, leadership::notLeading), term);
         try {
             node.apply(task);
@@ -197,6 +199,11 @@ final class JRaftGroup implements RaftGroup {
     @Override
     public Snapshots snapshots() {
         return lifecycle.snapshots();
+    }
+
+    @Override
+    public GroupStats stats() {
+        return leadership.stats();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ringmq.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.ringmq.raft.ProposalException.NotLeaderException;
+import io.ringmq.raft.stats.GroupStats;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class Leadership {
     private final String group;
     private final RaftPeer self;
     private final LogApplier applier;
+    private final GroupStats stats;
     private final AtomicBoolean failedOnce = new AtomicBoolean();
     private volatile CompletableFuture<Void> handover = new CompletableFuture<>();
     private volatile @Nullable Accumulator accumulator;
@@ -26,15 +28,20 @@ final class Leadership {
     private volatile @Nullable Throwable failure;
     private volatile long leadingTerm;
 
-    Leadership(String group, RaftPeer self, LogApplier applier) {
+    Leadership(String group, RaftPeer self, LogApplier applier, GroupStats stats) {
         this.group = group;
         this.self = self;
         this.applier = applier;
+        this.stats = stats;
     }
 
     /** This node. */
     RaftPeer self() {
         return self;
+    }
+
+    GroupStats stats() {
+        return stats;
     }
 
     /** Set once, before the node starts. */
@@ -44,6 +51,7 @@ final class Leadership {
 
     void started(long term) {
         LOG.info("{} leads group {} in term {}", self, group, term);
+        stats.leaders().elected(self.toString(), true, term);
         leader = self;
         leadingTerm = term;
         Accumulator proposals = accumulator;
@@ -56,7 +64,7 @@ final class Leadership {
         applier.leaderStarted(term);
     }
 
-    void stopped() {
+    void stopped(boolean handsOver) {
         long term = leadingTerm;
         leadingTerm = 0;
         Accumulator proposals = accumulator;
@@ -65,6 +73,10 @@ final class Leadership {
         }
         if (term != 0) {
             LOG.info("{} leads group {} no more (term {})", self, group, term);
+            stats.leaders().stoppedLeading(term);
+            if (handsOver) {
+                stats.leaders().transferring(term);
+            }
             leader = null;
             applier.leaderStopped(term);
         }
@@ -72,6 +84,7 @@ final class Leadership {
 
     void following(PeerId peer, long term) {
         RaftPeer newLeader = JRaftPeers.of(peer);
+        stats.leaders().elected(newLeader.toString(), false, term);
         leader = newLeader;
         LOG.info("{} follows {} in group {}, term {}", self, newLeader, group, term);
         endHandovers(null);

@@ -61,7 +61,9 @@ final class LogStateMachine extends StateMachineAdapter {
             while (entries.hasNext()) {
                 Closure done = entries.done();
                 if (done != null) {
-                    run.add((BatchClosure) done);
+                    BatchClosure proposed = (BatchClosure) done;
+                    leadership.stats().quorum().ended(proposed.batch().departedNanos());
+                    run.add(proposed);
                 }
                 bytes += apply(entries.getIndex(), entries.getTerm(), entries.getData(), done);
                 if (bytes >= MAX_RUN_BYTES) {
@@ -102,7 +104,7 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStop(Status status) {
-        leadership.stopped();
+        leadership.stopped(status.getRaftError() == RaftError.ETRANSFERLEADERSHIP);
     }
 
     @Override

@@ -34,6 +34,7 @@ final class ProposalBatch implements RecordResults {
     private final AtomicBoolean answered = new AtomicBoolean();
     private ByteBuffer body;
     private int recordCount;
+    private long departedNanos;
     private @Nullable Object[] results = {};
 
     ProposalBatch(int capacityBytes) {
@@ -72,6 +73,14 @@ final class ProposalBatch implements RecordResults {
     /** The batch takes no more records, and can take their results. */
     void seal() {
         results = new Object[recordCount];
+    }
+
+    void departed(long nowNanos) {
+        departedNanos = nowNanos;
+    }
+
+    long departedNanos() {
+        return departedNanos;
     }
 
     /** The encoded records. */

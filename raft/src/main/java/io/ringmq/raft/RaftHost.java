@@ -18,12 +18,14 @@ import io.ringmq.raft.rpc.RaftTransport.TransportOptions;
 import io.ringmq.raft.snapshot.Manifest.Members;
 import io.ringmq.raft.snapshot.SnapshotOptions;
 import io.ringmq.raft.snapshot.SnapshotOptions.InstallOptions;
+import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.raft.storage.BootSnapshot;
 import io.ringmq.raft.storage.GroupStorage;
 import io.ringmq.raft.storage.OriginFile;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FlushMode;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -135,8 +137,10 @@ public final class RaftHost implements AutoCloseable {
         NodeSettings.registerThreadPool(group.name(), transport.eventLoops());
         admit(group, List.of());
         transport.allowFor(group.timing().electionTimeoutMs());
+        GroupStats stats = GroupStats.startingNow(
+                Clock.systemUTC(), System::nanoTime, group.timing().electionTimeoutMs());
         GroupFiles files =
-                GroupFiles.open(group, background, options.guards().bootId(), System::nanoTime, repair(group));
+                GroupFiles.open(group, background, options.guards().bootId(), System::nanoTime, repair(group), stats);
         long appliedIndex = applier.appliedIndex();
         long bootIndex = BootSnapshot.index(
                 appliedIndex, snapshots == null ? null : snapshots.files().newest());
@@ -195,8 +199,12 @@ public final class RaftHost implements AutoCloseable {
             @Nullable SnapshotOptions snapshotOptions,
             long bootIndex,
             boolean joins) {
-        Leadership leadership = new Leadership(group.name(), options.self(), applier);
-        NodeImpl node = new GroupNode(group.name(), JRaftPeers.peerId(options.self()), files.meta()::term);
+        Leadership leadership = new Leadership(group.name(), options.self(), applier, files.stats());
+        NodeImpl node = new GroupNode(
+                group.name(),
+                JRaftPeers.peerId(options.self()),
+                files.meta()::term,
+                files.stats().leaders());
         GroupSnapshots snapshots =
                 new GroupSnapshots(group.name(), node, files, snapshotOptions, bootIndex, snapshotWork);
         GroupLifecycle lifecycle = new GroupLifecycle(group, node, files, snapshots, this::closed);

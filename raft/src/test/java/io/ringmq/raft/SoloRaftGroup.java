@@ -6,6 +6,7 @@ import io.ringmq.raft.ProposalException.NotLeaderException;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotException;
 import io.ringmq.raft.snapshot.Snapshots;
+import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameInput;
@@ -14,6 +15,7 @@ import io.ringmq.store.commitlog.FrameType;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.record.RecordFormat;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -195,6 +197,11 @@ public final class SoloRaftGroup implements RaftGroup {
     }
 
     /** Remembers the reasons and does nothing about them. */
+    @Override
+    public GroupStats stats() {
+        return GroupStats.startingNow(Clock.systemUTC(), () -> 0, 1);
+    }
+
     @Override
     public Candidacy candidacy() {
         return candidacy;

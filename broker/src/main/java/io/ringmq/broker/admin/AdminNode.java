@@ -11,6 +11,10 @@ public interface AdminNode {
     /** When this process was started. */
     Instant startedAt();
 
+    /** Where this node stands; null if that is not set. */
+    @Nullable
+    String zone();
+
     /** Room left where the data are; -1 if the disk does not tell. */
     long freeDiskBytes();
 

@@ -7,7 +7,10 @@ import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.RaftStatus;
 import io.ringmq.raft.snapshot.Manifest;
+import io.ringmq.raft.stats.GroupStats;
+import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.body.ReplicaStatusBody;
+import io.ringmq.remoting.body.ReplicaTimings;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
@@ -15,6 +18,7 @@ import io.ringmq.remoting.transport.Responder;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +53,10 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         scrub(),
                         node.refusesWrites(),
                         node.securityWarning(),
-                        Objects.toString(node.certificateExpires(), null)),
-                status.failure());
+                        Objects.toString(node.certificateExpires(), null),
+                        node.zone()),
+                status.failure(),
+                timings(group.stats()));
         responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(body.encode()));
     }
 
@@ -62,9 +68,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
                 status.term(),
                 leader == null ? null : leader.toString(),
                 status.members().stream().map(RaftPeer::toString).toList(),
-                group.membership().view().progress().stream()
-                        .map(ReplicaStatusHandler::peer)
-                        .toList(),
+                group.membership().view().progress().stream().map(this::peer).toList(),
                 group.candidacy().reasons().stream().sorted().toList());
     }
 
@@ -88,14 +92,15 @@ public final class ReplicaStatusHandler implements RequestHandler {
                 found.repaired());
     }
 
-    private static ReplicaStatusBody.PeerView peer(Progress progress) {
+    private ReplicaStatusBody.PeerView peer(Progress progress) {
         return new ReplicaStatusBody.PeerView(
                 progress.peer().toString(),
                 progress.voter(),
                 progress.matchIndex(),
                 progress.lagEntries(),
                 progress.lagBytes(),
-                progress.lastContactMs() == Progress.NEVER ? -1 : progress.lastContactMs());
+                progress.lastContactMs() == Progress.NEVER ? -1 : progress.lastContactMs(),
+                progress.matchIndex() == 0 ? -1 : group.stats().appends().lagMs(progress.matchIndex()));
     }
 
     private ReplicaStatusBody.LogView log(RaftStatus.Progress progress) {
@@ -106,5 +111,26 @@ public final class ReplicaStatusHandler implements RequestHandler {
                 progress.forcedIndex(),
                 group.log().startOffset(),
                 group.log().endOffset());
+    }
+
+    private static ReplicaTimings timings(GroupStats stats) {
+        List<ReplicaTimings.Election> elections = stats.leaders().elections().stream()
+                .map(seen -> new ReplicaTimings.Election(
+                        seen.term(),
+                        seen.atMs(),
+                        seen.leader(),
+                        seen.previous(),
+                        seen.cause().name().toLowerCase(Locale.ROOT),
+                        seen.leaderlessMs()))
+                .toList();
+        return new ReplicaTimings(
+                latency(stats.fsync().recent()), latency(stats.quorum().recent()), elections);
+    }
+
+    private static ReplicaTimings.@Nullable Latency latency(Histogram.Counts micros) {
+        long count = micros.count();
+        return count == 0
+                ? null
+                : new ReplicaTimings.Latency(count, micros.sum() / count, micros.quantile(0.5), micros.quantile(0.99));
     }
 }

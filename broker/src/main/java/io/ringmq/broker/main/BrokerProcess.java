@@ -5,6 +5,7 @@ import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.AdminNode;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.config.Member;
+import io.ringmq.broker.config.MonitoringSettings;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.feature.ScheduledTimer;
 import io.ringmq.broker.retention.Retention;
@@ -122,6 +123,7 @@ public final class BrokerProcess implements AutoCloseable {
                 data,
                 new ThisNode(
                         Clock.systemUTC().instant(),
+                        config.monitoring(),
                         space,
                         maintenance,
                         scrubber,
@@ -287,12 +289,18 @@ public final class BrokerProcess implements AutoCloseable {
     /** What operators see and change of this node. */
     private record ThisNode(
             Instant startedAt,
+            MonitoringSettings monitoring,
             DiskSpace space,
             Maintenance maintenance,
             Scrubber scrubber,
             @Nullable String securityWarning,
             @Nullable TlsFiles certificates)
             implements AdminNode {
+        @Override
+        public @Nullable String zone() {
+            return monitoring.zone().isEmpty() ? null : monitoring.zone();
+        }
+
         @Override
         public @Nullable Instant certificateExpires() {
             return certificates == null ? null : certificates.expires();

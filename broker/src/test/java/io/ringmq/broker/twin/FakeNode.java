@@ -59,4 +59,9 @@ public final class FakeNode implements AdminNode {
     public void breakDisk(String failure) {
         diskFailure = failure;
     }
+
+    @Override
+    public String zone() {
+        return "zone-a";
+    }
 }

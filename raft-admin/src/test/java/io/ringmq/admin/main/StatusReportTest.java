@@ -74,7 +74,7 @@ class StatusReportTest {
                         status.raft(),
                         status.log(),
                         null,
-                        new NodeView(0, false, 0, null, null, "anybody may write", "2031-02-03T04:05:06Z"),
+                        new NodeView(0, false, 0, null, null, "anybody may write", "2031-02-03T04:05:06Z", null),
                         null))
                 .map(status ->
                         new Replica(status.nodeId(), ReplicaStatusBody.decode(ByteBuffer.wrap(status.encode())), null))

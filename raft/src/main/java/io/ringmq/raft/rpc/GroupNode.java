@@ -2,9 +2,14 @@ package io.ringmq.raft.rpc;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.protobuf.Message;
+import io.ringmq.raft.stats.LeaderHistory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -18,11 +23,13 @@ public final class GroupNode extends NodeImpl {
     private static final int LOCK_PATIENCE_MS = 2;
 
     private final LongSupplier savedTerm;
+    private final LeaderHistory leaders;
 
     /** @param savedTerm the term on the disk; any thread may ask */
-    public GroupNode(String group, PeerId self, LongSupplier savedTerm) {
+    public GroupNode(String group, PeerId self, LongSupplier savedTerm, LeaderHistory leaders) {
         super(group, self);
         this.savedTerm = savedTerm;
+        this.leaders = leaders;
     }
 
     /**
@@ -42,6 +49,18 @@ public final class GroupNode extends NodeImpl {
         } finally {
             writeLock.unlock();
         }
+    }
+
+    @Override
+    public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+        leaders.heard(request.getTerm(), request.getCommittedIndex());
+        return super.handleAppendEntriesRequest(request, done);
+    }
+
+    @Override
+    public Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
+        leaders.transferring(request.getTerm());
+        return super.handleTimeoutNowRequest(request, done);
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot its newest snapshot, or null
  * @param node what is the same for all replicas of the node
  * @param failure why the ring has stopped on this node, or null
+ * @param timings latencies and elections; null from releases without them
  */
 public record ReplicaStatusBody(
         String ring,
@@ -22,7 +23,19 @@ public record ReplicaStatusBody(
         LogView log,
         @Nullable SnapshotView snapshot,
         NodeView node,
-        @Nullable String failure) {
+        @Nullable String failure,
+        @Nullable ReplicaTimings timings) {
+    /** Without timings. */
+    public ReplicaStatusBody(
+            String ring,
+            String nodeId,
+            RaftView raft,
+            LogView log,
+            @Nullable SnapshotView snapshot,
+            NodeView node,
+            @Nullable String failure) {
+        this(ring, nodeId, raft, log, snapshot, node, failure, null);
+    }
 
     /**
      * Role and membership.
@@ -58,9 +71,21 @@ public record ReplicaStatusBody(
      * @param lagEntries entries of the leader's log that it lacks
      * @param lagBytes the same in bytes
      * @param lastContactMs time since the sending of the last request that it has answered, -1 if there is none
+     * @param lagMs age of the oldest entry that it lacks, -1 if that is not known
      */
     public record PeerView(
-            String address, boolean voter, long matchIndex, long lagEntries, long lagBytes, long lastContactMs) {
+            String address,
+            boolean voter,
+            long matchIndex,
+            long lagEntries,
+            long lagBytes,
+            long lastContactMs,
+            long lagMs) {
+        /** Without a distance in time. */
+        public PeerView(
+                String address, boolean voter, long matchIndex, long lagEntries, long lagBytes, long lastContactMs) {
+            this(address, voter, matchIndex, lagEntries, lagBytes, lastContactMs, -1);
+        }
 
         private static PeerView read(JsonIn in) {
             in.beginObject();
@@ -70,6 +95,7 @@ public record ReplicaStatusBody(
             long lagEntries = 0;
             long lagBytes = 0;
             long lastContactMs = -1;
+            long lagMs = -1;
             for (String name = in.nextName(); name != null; name = in.nextName()) {
                 switch (name) {
                     case "address" -> address = in.string();
@@ -78,11 +104,18 @@ public record ReplicaStatusBody(
                     case "lagEntries" -> lagEntries = in.number();
                     case "lagBytes" -> lagBytes = in.number();
                     case "lastContactMs" -> lastContactMs = in.number();
+                    case "lagMs" -> lagMs = in.number();
                     default -> in.skip();
                 }
             }
             return new PeerView(
-                    in.required(address, "raft.peers.address"), voter, matchIndex, lagEntries, lagBytes, lastContactMs);
+                    in.required(address, "raft.peers.address"),
+                    voter,
+                    matchIndex,
+                    lagEntries,
+                    lagBytes,
+                    lastContactMs,
+                    lagMs);
         }
 
         private void write(JsonOut out) {
@@ -93,6 +126,7 @@ public record ReplicaStatusBody(
                     .member("lagEntries", lagEntries)
                     .member("lagBytes", lagBytes)
                     .member("lastContactMs", lastContactMs)
+                    .member("lagMs", lagMs)
                     .endObject();
         }
     }
@@ -159,6 +193,7 @@ public record ReplicaStatusBody(
      * @param refusesWrites why it takes no messages as a leader, such as a full disk, or null if it does
      * @param securityWarning what its settings leave open to other machines, or null if nothing
      * @param certificateExpires when its certificate is valid no more, as in ISO 8601, or null without one
+     * @param zone where it stands, or null if that is not set
      */
     public record NodeView(
             long startedMs,
@@ -167,15 +202,16 @@ public record ReplicaStatusBody(
             @Nullable ScrubView scrub,
             @Nullable String refusesWrites,
             @Nullable String securityWarning,
-            @Nullable String certificateExpires) {
-        /** A node that says nothing of its security. */
+            @Nullable String certificateExpires,
+            @Nullable String zone) {
+        /** A node that says nothing of its security and zone. */
         public NodeView(
                 long startedMs,
                 boolean maintenance,
                 long freeDiskBytes,
                 @Nullable ScrubView scrub,
                 @Nullable String refusesWrites) {
-            this(startedMs, maintenance, freeDiskBytes, scrub, refusesWrites, null, null);
+            this(startedMs, maintenance, freeDiskBytes, scrub, refusesWrites, null, null, null);
         }
 
         /** A node that takes messages. */
@@ -192,6 +228,7 @@ public record ReplicaStatusBody(
             String refusesWrites = null;
             String securityWarning = null;
             String certificateExpires = null;
+            String zone = null;
             for (String name = in.nextName(); name != null; name = in.nextName()) {
                 switch (name) {
                     case "startedMs" -> startedMs = in.number();
@@ -201,11 +238,19 @@ public record ReplicaStatusBody(
                     case "refusesWrites" -> refusesWrites = in.string();
                     case "securityWarning" -> securityWarning = in.string();
                     case "certificateExpires" -> certificateExpires = in.string();
+                    case "zone" -> zone = in.string();
                     default -> in.skip();
                 }
             }
             return new NodeView(
-                    startedMs, maintenance, freeDiskBytes, scrub, refusesWrites, securityWarning, certificateExpires);
+                    startedMs,
+                    maintenance,
+                    freeDiskBytes,
+                    scrub,
+                    refusesWrites,
+                    securityWarning,
+                    certificateExpires,
+                    zone);
         }
 
         private void write(JsonOut out) {
@@ -219,6 +264,7 @@ public record ReplicaStatusBody(
             out.member("refusesWrites", refusesWrites)
                     .member("securityWarning", securityWarning)
                     .member("certificateExpires", certificateExpires)
+                    .member("zone", zone)
                     .endObject();
         }
     }
@@ -284,6 +330,7 @@ public record ReplicaStatusBody(
         SnapshotView snapshot = null;
         NodeView node = null;
         String failure = null;
+        ReplicaTimings timings = null;
         for (String name = in.nextName(); name != null; name = in.nextName()) {
             switch (name) {
                 case "ring" -> ring = in.string();
@@ -293,6 +340,7 @@ public record ReplicaStatusBody(
                 case "snapshot" -> snapshot = SnapshotView.read(in);
                 case "node" -> node = NodeView.read(in);
                 case "failure" -> failure = in.string();
+                case "timings" -> timings = ReplicaTimings.read(in);
                 default -> in.skip();
             }
         }
@@ -303,7 +351,8 @@ public record ReplicaStatusBody(
                 in.required(log, "log"),
                 snapshot,
                 in.required(node, "node"),
-                failure);
+                failure,
+                timings);
     }
 
     private static RaftView readRaft(JsonIn in) {
@@ -378,6 +427,9 @@ public record ReplicaStatusBody(
             snapshot.write(out.name("snapshot"));
         }
         node.write(out.name("node"));
+        if (timings != null) {
+            timings.write(out.name("timings"));
+        }
         out.member("failure", failure).endObject();
     }
 }

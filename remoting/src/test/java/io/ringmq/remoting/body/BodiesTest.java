@@ -49,12 +49,24 @@ class BodiesTest {
                     7,
                     "h:1",
                     List.of("h:1", "h:2"),
-                    List.of(new PeerView("h:2", true, 5, 1, 100, 20)),
+                    List.of(new PeerView("h:2", true, 5, 1, 100, 20, 35)),
                     List.of("maintenance", "slow disk")),
             new LogView(1, 2, 3, 4, 5, 6),
             new SnapshotView(10, 20, 30),
-            new NodeView(40, true, 50, new ScrubView(60, 70, 3, 2), "the disk is full"),
-            "out of order");
+            new NodeView(
+                    40,
+                    true,
+                    50,
+                    new ScrubView(60, 70, 3, 2),
+                    "the disk is full",
+                    "open",
+                    "2030-01-01T00:00:00Z",
+                    "zone-a"),
+            "out of order",
+            new ReplicaTimings(
+                    new ReplicaTimings.Latency(1, 2, 3, 4),
+                    null,
+                    List.of(new ReplicaTimings.Election(7, 80, "h:1", "h:2", "timeout", 650))));
 
     private static ByteBuffer json(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
