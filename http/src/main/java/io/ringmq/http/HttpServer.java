@@ -15,9 +15,9 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Ticker;
+import io.ringmq.remoting.protocol.ConnectionFailedException;
 import io.ringmq.remoting.transport.ServerTls;
 import io.ringmq.remoting.transport.ThrottledLog;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -89,9 +89,9 @@ public final class HttpServer implements AutoCloseable {
      * Starts listening.
      *
      * @return the port listened on
-     * @throws IOException if the port cannot be listened on
+     * @throws ConnectionFailedException if the port cannot be listened on
      */
-    public int start() throws IOException {
+    public int start() {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -105,7 +105,7 @@ public final class HttpServer implements AutoCloseable {
                 .bind(options.bindAddress(), options.port())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
+            throw new ConnectionFailedException(
                     "httpPort: cannot listen on " + options.bindAddress() + ":" + options.port() + ": "
                             + bound.cause().getMessage(),
                     bound.cause());

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.remoting.protocol.ConnectionFailedException;
+import io.ringmq.remoting.tls.TlsFiles;
+import io.ringmq.remoting.transport.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,9 +126,25 @@ class HttpServerTest {
     void aPortInUseIsNamed() throws IOException {
         start(PATIENCE_MS, PATIENCE_MS);
         try (HttpServer second = new HttpServer(HttpServer.Options.defaults("127.0.0.1", port), null)) {
-            assertTrue(assertThrows(IOException.class, second::start)
+            assertTrue(assertThrows(ConnectionFailedException.class, second::start)
                     .toString()
                     .contains("httpPort: cannot listen on 127.0.0.1:" + port));
         }
+    }
+
+    @Test
+    void aNodeThatEnforcesTlsServesHttpsOnly() throws IOException {
+        Path pem = Path.of("../remoting/src/test/resources/tls");
+        TlsFiles files =
+                TlsFiles.read(pem.resolve("server.pem"), pem.resolve("server.key"), pem.resolve("authority.pem"));
+        servers.add(new HttpServer(HttpServer.Options.defaults("127.0.0.1", 0), new ServerTls(files, true, false)));
+        port = servers.get(0)
+                .route("/", request -> text("tls " + request.tls()))
+                .start();
+        try (Socket socket = files.context().getSocketFactory().createSocket(connect(), "localhost", port, true)) {
+            socket.getOutputStream().write(("GET /x" + CLOSE).getBytes(StandardCharsets.UTF_8));
+            assertTrue(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).contains("tls true"));
+        }
+        assertEquals("", ask("GET /x" + CLOSE));
     }
 }

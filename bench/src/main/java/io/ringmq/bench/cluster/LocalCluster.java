@@ -160,6 +160,9 @@ public final class LocalCluster implements AutoCloseable {
                     spec.placement().namesrvHost(),
                     "--data-dir",
                     spec.dir().resolve("data").resolve(NAMESERVER).toString()));
+            if (spec.hasHttp()) {
+                arguments.addAll(List.of("--http-port", Integer.toString(spec.namesrvHttpPort())));
+            }
             if (Files.exists(spec.nameserverConfigFile())) {
                 arguments.addAll(List.of("--config", spec.nameserverConfigFile().toString()));
             }

@@ -49,6 +49,6 @@ final class NodeStatus {
                 .toList();
         return List.of(
                 "console, /metrics, /health: " + String.join(" ", nodes),
-                "/metrics, /health of the nameserver: http://" + spec.namesrvHttpAddress());
+                "/metrics, /health of the nameserver: " + scheme + spec.namesrvHttpAddress());
     }
 }

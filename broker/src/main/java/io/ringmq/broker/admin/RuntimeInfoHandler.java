@@ -133,13 +133,13 @@ public final class RuntimeInfoHandler implements RequestHandler {
     }
 
     /** Bytes of the log behind an entry. */
-    private static long bytesBehind(CommitLog log, long index) {
+    public static long bytesBehind(CommitLog log, long index) {
         FramePosition position = log.position(index);
         return position == null ? 0 : Math.max(0, log.endOffset() - position.endOffset());
     }
 
     /** When the first message was stored that the log still has; -1 if none is near its start. */
-    private static long earliestMessageMs(CommitLog log) {
+    public static long earliestMessageMs(CommitLog log) {
         Frame frame = log.frameContaining(log.startOffset());
         for (int searched = 0; frame != null && searched < MAX_ENTRIES_SEARCHED; searched++) {
             RecordReader records = new RecordReader(frame.body());

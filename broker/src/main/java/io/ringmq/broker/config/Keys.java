@@ -89,7 +89,8 @@ final class Keys {
             100,
             0,
             20_000,
-            "Topics, groups, or pairs of both that get a series of their own in each metric of a ring; the others are summed.");
+            "Topics, groups, or pairs of both that get a series of their own in each metric of a ring; the others are summed."
+                    + " Metrics need no login, so with accessControl=enforcing the default is 0.");
 
     static final Key<Optional<Path>> ADMIN_KEY_FILE = Key.file(
             "adminKeyFile",

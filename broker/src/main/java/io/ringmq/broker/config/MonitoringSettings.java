@@ -1,5 +1,6 @@
 package io.ringmq.broker.config;
 
+import io.ringmq.remoting.access.AccessSettings;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -13,10 +14,12 @@ import java.util.OptionalInt;
 public record MonitoringSettings(OptionalInt httpPort, String zone, int maxNames) {
     static MonitoringSettings of(Settings values) {
         String zone = values.get(Keys.ZONE);
+        boolean secret = !values.isGiven(Keys.METRICS_MAX_NAMES)
+                && values.get(SecuritySettings.ACCESS_CONTROL) == AccessSettings.Mode.ENFORCING;
         return new MonitoringSettings(
                 values.get(Keys.HTTP_PORT),
                 zone.equalsIgnoreCase("none") ? "" : zone,
-                values.get(Keys.METRICS_MAX_NAMES));
+                secret ? 0 : values.get(Keys.METRICS_MAX_NAMES));
     }
 
     /** Why the settings do not fit the node; empty if they do. */

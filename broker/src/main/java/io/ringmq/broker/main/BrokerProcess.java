@@ -8,9 +8,11 @@ import io.ringmq.broker.config.Member;
 import io.ringmq.broker.config.MonitoringSettings;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.feature.ScheduledTimer;
+import io.ringmq.broker.metrics.NodeMonitor;
 import io.ringmq.broker.retention.Retention;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.http.HttpServer;
+import io.ringmq.http.Monitoring;
 import io.ringmq.namesrv.main.Nameserver;
 import io.ringmq.namesrv.main.NameserverConfig;
 import io.ringmq.raft.Guards;
@@ -119,16 +121,15 @@ public final class BrokerProcess implements AutoCloseable {
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 timer,
                 executor);
-        AdminAccess admin = admin(
-                data,
-                new ThisNode(
-                        Clock.systemUTC().instant(),
-                        config.monitoring(),
-                        space,
-                        maintenance,
-                        scrubber,
-                        NodeSecurity.warning(config),
-                        certificates));
+        AdminNode node = new ThisNode(
+                Clock.systemUTC().instant(),
+                config.monitoring(),
+                space,
+                maintenance,
+                scrubber,
+                NodeSecurity.warning(config),
+                certificates);
+        AdminAccess admin = admin(data, node);
         NodeAccess access = access(admin);
         EventLoops loops =
                 closing.add(new EventLoops("client-io", config.network().ioThreads()));
@@ -140,11 +141,10 @@ public final class BrokerProcess implements AutoCloseable {
                         .withIneligibility(space::closedBecause)
                         .withBootId(BootId.read()))
                 .withTls(raftTls)));
-        if (http != null) {
-            LOG.info("HTTP on port {}", http.start());
-        }
+        NodeMonitor monitor = new NodeMonitor(config, node, access, space, Clock.systemUTC());
+        serve(http, monitor);
         RingHosting hosting = new RingHosting(
-                config, data, host, loops, new Services(timer, remoting, space, maintenance, admin, tls));
+                config, data, host, loops, new Services(timer, monitor, remoting, space, maintenance, admin, tls));
         for (RingEndpoint endpoint : config.node().rings()) {
             RingSlot slot = closing.add(new RingSlot(hosting, endpoint));
             slot.open();
@@ -186,6 +186,13 @@ public final class BrokerProcess implements AutoCloseable {
         }
         return closing.add(
                 new HttpServer(HttpServer.Options.defaults(config.network().bindAddress(), port.getAsInt()), tls));
+    }
+
+    private void serve(@Nullable HttpServer http, NodeMonitor monitor) {
+        if (http != null) {
+            closing.add(Monitoring.serve(http, monitor));
+            LOG.info("HTTP on port {}", http.start());
+        }
     }
 
     private @Nullable TlsFiles certificates() throws IOException {
@@ -280,6 +287,7 @@ public final class BrokerProcess implements AutoCloseable {
     /** What the rings share. */
     record Services(
             ScheduledTimer timer,
+            NodeMonitor monitor,
             RemotingClient remoting,
             DiskSpace space,
             Maintenance maintenance,

@@ -6,6 +6,7 @@ import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.config.SnapshotSettings;
 import io.ringmq.broker.feature.BrokerIds;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.metrics.RequestMetrics;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.raft.LogApplier;
 import io.ringmq.raft.RaftGroup;
@@ -97,9 +98,14 @@ final class RingHosting {
                     loops,
                     services.tls(),
                     ring.gate()));
+            RequestMetrics requests = new RequestMetrics(System::nanoTime);
+            if (config.monitoring().httpPort().isPresent()) {
+                server.observe(requests);
+            }
             server.start();
             VipPort.open(server, endpoint, config);
             ring.register();
+            closing.add(services.monitor().watch(ring.sources(), server, requests, data.state(endpoint.groupName())));
             return new HostedRing(ring, closing);
         } catch (IOException | RuntimeException e) {
             closing.close();

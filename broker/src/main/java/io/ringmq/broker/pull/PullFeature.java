@@ -214,6 +214,11 @@ public final class PullFeature implements Feature.Arrivals {
                 pull.header().topic(),
                 found.entries().size(),
                 found.body().remaining());
+        traffic.pulled(
+                pull.header().consumerGroup(),
+                pull.header().topic(),
+                pull.header().queueId(),
+                found.nextOffset());
         pull.responder().reply(header(pull, ResponseCode.SUCCESS, found).withBody(found.body()));
     }
 

@@ -84,6 +84,14 @@ final class NameserverLink {
         }
     }
 
+    String address() {
+        return address;
+    }
+
+    synchronized boolean isFailing() {
+        return failing;
+    }
+
     synchronized void stop() {
         stopped = true;
         cancelNext();

@@ -113,6 +113,14 @@ public final class Registration implements RouteAnnouncement {
         }
     }
 
+    /** The nameservers with which the last registration failed. */
+    public List<String> failing() {
+        return links.stream()
+                .filter(NameserverLink::isFailing)
+                .map(NameserverLink::address)
+                .toList();
+    }
+
     /** Stops registering and takes this replica off every nameserver that answers in time. */
     public CompletableFuture<Void> stop() {
         links.forEach(NameserverLink::stop);

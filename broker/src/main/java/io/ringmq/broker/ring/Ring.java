@@ -5,6 +5,7 @@ import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.metrics.RingSources;
 import io.ringmq.broker.registration.Registration;
 import io.ringmq.broker.registration.ToldCandidacy;
 import io.ringmq.broker.state.ApplyListener;
@@ -181,6 +182,11 @@ public final class Ring implements AutoCloseable {
 
     public RingView view() {
         return parts.shared();
+    }
+
+    /** What metrics and health read. */
+    public RingSources sources() {
+        return features.sources(registration);
     }
 
     /** The state by features. */

@@ -5,9 +5,11 @@ import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -123,5 +125,13 @@ final class Offsets implements OffsetView {
                         .anyMatch(queue -> queue.topic().equals(topic)))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    Set<String> groups() {
+        return Collections.unmodifiableSet(byGroup.keySet());
+    }
+
+    void forEach(String group, ObjLongConsumer<TopicQueue> visitor) {
+        byGroup.getOrDefault(group, Map.of()).forEach((queue, committed) -> visitor.accept(queue, committed.offset()));
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -273,5 +274,15 @@ public final class SharedState implements RingView {
     @Override
     public Set<String> groupsConsuming(String topic) {
         return offsets.groupsConsuming(topic);
+    }
+
+    /** The groups that have committed an offset; a live view. Thread-safe. */
+    public Set<String> groupsWithOffsets() {
+        return offsets.groups();
+    }
+
+    /** Visits what a group has committed, without copying it. Thread-safe. */
+    public void forEachOffset(String group, ObjLongConsumer<TopicQueue> visitor) {
+        offsets.forEach(group, visitor);
     }
 }

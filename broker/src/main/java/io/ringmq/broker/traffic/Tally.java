@@ -11,6 +11,7 @@ final class Tally {
     private final Span minute;
     private final Span hour;
     private final Span day;
+    private long total;
 
     Tally(long nowMs) {
         minute = new Span(6, 10 * SECOND_MS, nowMs);
@@ -35,6 +36,12 @@ final class Tally {
         minute.add(nowMs, value);
         hour.add(nowMs, value);
         day.add(nowMs, value);
+        total += value;
+    }
+
+    /** The sum since counting began. */
+    synchronized long total() {
+        return total;
     }
 
     synchronized Figures minute(long nowMs) {

@@ -1,10 +1,12 @@
 package io.ringmq.broker.traffic;
 
+import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.body.BrokerBodies.BrokerStatsBody;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +36,25 @@ public final class Traffic {
     private final DayTotals readDays;
     private final Counted storedAll;
     private final Counted readAll;
-    private final LongAdder storedBytes = new LongAdder();
+    private final Counted storedBeyond;
+    private final Counted readBeyond;
+    private final Histogram sizes = new Histogram(1 << 10, 4 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20);
+    private final Map<String, Map<Integer, Long>> pulled = new ConcurrentHashMap<>();
     private final Map<String, Counted> byTopic = new ConcurrentHashMap<>();
     private final Map<String, Counted> byGroup = new ConcurrentHashMap<>();
 
     /** Messages and bytes of one thing. */
-    private record Counted(Tally messages, Tally bytes) {
+    private record Counted(Tally messages, Tally bytes, int rank) {
         static Counted from(long nowMs) {
-            return new Counted(new Tally(nowMs), new Tally(nowMs));
+            return from(nowMs, MAX_COUNTED);
+        }
+
+        static Counted from(long nowMs, int rank) {
+            return new Counted(new Tally(nowMs), new Tally(nowMs), rank);
+        }
+
+        Flow flow(String topic, String group) {
+            return new Flow(topic, group, rank, messages.total(), bytes.total());
         }
 
         void add(long nowMs, long count, long sizeBytes) {
@@ -60,6 +73,15 @@ public final class Traffic {
      */
     public record Totals(long total, long todayMorning, long yesterdayMorning, String perSecond) {}
 
+    /**
+     * What went into a topic, or from a topic to a group, since the start.
+     *
+     * @param topic empty for all that came too late to be counted on their own
+     * @param group empty for what was stored
+     * @param rank how many others were counted before it
+     */
+    public record Flow(String topic, String group, int rank, long messages, long bytes) {}
+
     private Traffic(Clock day, Clock clock) {
         this.clock = clock;
         storedRates = new Rates(clock);
@@ -68,6 +90,8 @@ public final class Traffic {
         readDays = new DayTotals(day);
         storedAll = Counted.from(clock.millis());
         readAll = Counted.from(clock.millis());
+        storedBeyond = Counted.from(clock.millis());
+        readBeyond = Counted.from(clock.millis());
     }
 
     /**
@@ -84,10 +108,10 @@ public final class Traffic {
     public void stored(String topic, long messages, long sizeBytes) {
         long nowMs = clock.millis();
         storedRates.add(nowMs, messages);
-        storedBytes.add(sizeBytes);
+        sizes.add(messages, sizeBytes);
         storedDays.add(messages);
         storedAll.add(nowMs, messages, sizeBytes);
-        count(byTopic, topic, nowMs, messages, sizeBytes);
+        counted(byTopic, topic, nowMs, storedBeyond).add(nowMs, messages, sizeBytes);
     }
 
     /** Messages were handed to a consumer. */
@@ -96,21 +120,52 @@ public final class Traffic {
         readRates.add(nowMs, messages);
         readDays.add(messages);
         readAll.add(nowMs, messages, sizeBytes);
-        count(byGroup, groupKey(topic, group), nowMs, messages, sizeBytes);
+        counted(byGroup, groupKey(topic, group), nowMs, readBeyond).add(nowMs, messages, sizeBytes);
     }
 
     private static String groupKey(String topic, String group) {
         return topic + "@" + group;
     }
 
-    private static void count(Map<String, Counted> items, String key, long nowMs, long messages, long sizeBytes) {
+    private static Counted counted(Map<String, Counted> items, String key, long nowMs, Counted beyond) {
         Counted counted = items.get(key);
         if (counted == null && items.size() < MAX_COUNTED) {
-            counted = items.computeIfAbsent(key, any -> Counted.from(nowMs));
+            counted = items.computeIfAbsent(key, any -> Counted.from(nowMs, items.size()));
         }
-        if (counted != null) {
-            counted.add(nowMs, messages, sizeBytes);
+        return counted == null ? beyond : counted;
+    }
+
+    /** A pull was answered with messages up to an offset. */
+    public void pulled(String group, String topic, int queueId, long nextOffset) {
+        String key = groupKey(topic, group);
+        if (byGroup.containsKey(key)) {
+            pulled.computeIfAbsent(key, any -> new ConcurrentHashMap<>()).put(queueId, nextOffset);
         }
+    }
+
+    /** Where a group's last pulls from this replica ended, by queue id. */
+    public Map<Integer, Long> pulledTo(String group, String topic) {
+        return pulled.getOrDefault(groupKey(topic, group), Map.of());
+    }
+
+    public List<Flow> inflows() {
+        List<Flow> flows = new ArrayList<>(List.of(storedBeyond.flow("", "")));
+        byTopic.forEach((topic, counted) -> flows.add(counted.flow(topic, "")));
+        return flows;
+    }
+
+    public List<Flow> outflows() {
+        List<Flow> flows = new ArrayList<>(List.of(readBeyond.flow("", "")));
+        byGroup.forEach((key, counted) -> {
+            int at = key.lastIndexOf('@');
+            flows.add(counted.flow(key.substring(0, at), key.substring(at + 1)));
+        });
+        return flows;
+    }
+
+    /** Sizes of the stored messages, in bytes. */
+    public Histogram.Counts sizes() {
+        return sizes.counts();
     }
 
     public Totals messagesStored() {
@@ -127,7 +182,7 @@ public final class Traffic {
     }
 
     public long bytesStored() {
-        return storedBytes.sum();
+        return sizes().sum();
     }
 
     /** Messages per second that were stored in a topic in the last minute. */

@@ -1,5 +1,7 @@
 package io.ringmq.namesrv.main;
 
+import io.ringmq.http.HttpServer;
+import io.ringmq.http.Monitoring;
 import io.ringmq.namesrv.handler.NameserverGate;
 import io.ringmq.namesrv.handler.NameserverHandlers;
 import io.ringmq.namesrv.kv.KvFile;
@@ -41,6 +43,8 @@ public final class Nameserver implements AutoCloseable {
     private final @Nullable AuditFiles auditFiles;
     private final @Nullable AuditLog audit;
     private final RemotingServer server;
+    private final @Nullable HttpServer http;
+    private final @Nullable Monitoring monitoring;
     private final ScheduledExecutorService scanner;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -83,11 +87,27 @@ public final class Nameserver implements AutoCloseable {
                 loops,
                 config.tls().server(certificates),
                 gate);
+        http = http(config, certificates);
+        monitoring = http == null
+                ? null
+                : Monitoring.serve(
+                        http,
+                        new RouteMonitor(routes, config.access().isOpenOn(config.bindAddress()), audit, certificates));
         scanner = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "namesrv-scan");
             thread.setDaemon(true);
             return thread;
         });
+    }
+
+    private static @Nullable HttpServer http(NameserverConfig config, @Nullable TlsFiles certificates) {
+        if (config.httpPort().isEmpty()) {
+            return null;
+        }
+        int port = config.httpPort().getAsInt();
+        return new HttpServer(
+                HttpServer.Options.defaults(config.bindAddress(), port),
+                config.tls().server(certificates));
     }
 
     /**
@@ -97,6 +117,9 @@ public final class Nameserver implements AutoCloseable {
      */
     public int start() {
         int port = server.start();
+        if (http != null) {
+            http.start();
+        }
         scanner.scheduleWithFixedDelay(
                 this::lookAround, SCAN_INTERVAL_SECONDS, SCAN_INTERVAL_SECONDS, TimeUnit.SECONDS);
         return port;
@@ -119,6 +142,10 @@ public final class Nameserver implements AutoCloseable {
     @Override
     public void close() {
         scanner.shutdownNow();
+        if (http != null && monitoring != null) {
+            http.close();
+            monitoring.close();
+        }
         server.close();
         loops.close();
         if (auditFiles != null) {

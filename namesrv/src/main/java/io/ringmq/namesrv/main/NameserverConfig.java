@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,20 @@ import org.jspecify.annotations.Nullable;
  * listenPort   9876          port to listen on, 0 for any free one
  * bindAddress  127.0.0.1     address to listen on; 0.0.0.0 for every one of the host
  * dataDir      namesrv-data  directory of what outlives a restart: the key-value settings
+ * httpPort     none          port for metrics and health
  * tlsMode, tlsCertificate, tlsKey, tlsTrusted, tlsClientCertificates    as on a broker
  * accessControl, adminKeyFile, secondAdminKeyFile                       as on a broker
  * </pre>
  */
 public record NameserverConfig(
-        int listenPort, String bindAddress, Path dataDir, TlsSettings tls, AccessSettings access) {
+        int listenPort,
+        String bindAddress,
+        Path dataDir,
+        TlsSettings tls,
+        AccessSettings access,
+        OptionalInt httpPort) {
     private static final String LISTEN_PORT = "listenPort";
+    private static final String HTTP_PORT = "httpPort";
     private static final String BIND_ADDRESS = "bindAddress";
     private static final String DATA_DIR = "dataDir";
     private static final String TLS_MODE = "tlsMode";
@@ -41,6 +49,7 @@ public record NameserverConfig(
     private static final String SECOND_ADMIN_KEY_FILE = "secondAdminKeyFile";
     private static final List<String> KEYS = List.of(
             LISTEN_PORT,
+            HTTP_PORT,
             BIND_ADDRESS,
             DATA_DIR,
             TLS_MODE,
@@ -59,9 +68,18 @@ public record NameserverConfig(
         if (listenPort < 0 || listenPort > MAX_PORT) {
             throw new IllegalArgumentException(LISTEN_PORT + " must be 0 to " + MAX_PORT + " but is " + listenPort);
         }
+        if (httpPort.stream().anyMatch(port -> port < 1 || port > MAX_PORT || port == listenPort)) {
+            throw new IllegalArgumentException(HTTP_PORT + " must be 1 to " + MAX_PORT + " and not " + LISTEN_PORT
+                    + " but is " + httpPort.getAsInt());
+        }
         if (bindAddress.isBlank()) {
             throw new IllegalArgumentException(BIND_ADDRESS + " is empty; give an address of this host");
         }
+    }
+
+    /** Of a nameserver without HTTP. */
+    public NameserverConfig(int listenPort, String bindAddress, Path dataDir, TlsSettings tls, AccessSettings access) {
+        this(listenPort, bindAddress, dataDir, tls, access, OptionalInt.empty());
     }
 
     /** Of a nameserver that speaks plain text with everybody. */
@@ -92,7 +110,8 @@ public record NameserverConfig(
                 value(file, lines.get(BIND_ADDRESS), BIND_ADDRESS, NameserverConfig::address, defaults.bindAddress),
                 value(file, lines.get(DATA_DIR), DATA_DIR, text -> directory(file, text), defaults.dataDir),
                 tls(file, lines),
-                access(file, lines));
+                access(file, lines),
+                value(file, lines.get(HTTP_PORT), HTTP_PORT, NameserverConfig::portOrNone, defaults.httpPort));
     }
 
     private static AccessSettings access(Path file, Map<String, Line> lines) {
@@ -181,6 +200,10 @@ public record NameserverConfig(
     Map<String, String> toMap() {
         return Map.of(
                 LISTEN_PORT, Integer.toString(listenPort), BIND_ADDRESS, bindAddress, DATA_DIR, dataDir.toString());
+    }
+
+    private static OptionalInt portOrNone(String text) {
+        return WrittenValue.plain(text).equalsIgnoreCase("none") ? OptionalInt.empty() : OptionalInt.of(port(text));
     }
 
     private static int port(String text) {

@@ -5,6 +5,7 @@ import io.ringmq.remoting.protocol.ConnectionFailedException;
 import io.ringmq.remoting.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class NameserverMain implements Callable<Integer> {
 
     @Option(names = "--port", description = "port to listen on, instead of listenPort of the file")
     private @Nullable Integer port;
+
+    @Option(names = "--http-port", description = "port for metrics and health, instead of httpPort of the file")
+    private @Nullable Integer httpPort;
 
     @Option(names = "--bind", description = "address to listen on, instead of bindAddress of the file")
     private @Nullable String bindAddress;
@@ -60,7 +64,8 @@ public final class NameserverMain implements Callable<Integer> {
                 bindAddress == null ? file.bindAddress() : bindAddress,
                 dataDir == null ? file.dataDir() : dataDir,
                 file.tls(),
-                file.access());
+                file.access(),
+                httpPort == null ? file.httpPort() : OptionalInt.of(httpPort));
     }
 
     private static int run(NameserverConfig config) throws InterruptedException {

@@ -24,6 +24,7 @@ final class Dispatcher implements AutoCloseable {
     private final ThreadPoolExecutor workers;
     private final @Nullable Gate gate;
     private final ThrottledLog failures;
+    private RemotingServer.@Nullable Observer observer;
 
     Dispatcher(
             HandlerTable handlers,
@@ -50,7 +51,18 @@ final class Dispatcher implements AutoCloseable {
         return workers;
     }
 
+    void observe(RemotingServer.Observer answers) {
+        observer = answers;
+    }
+
+    int queued() {
+        return workers.getQueue().size();
+    }
+
     void dispatch(PendingReply reply) {
+        if (observer != null && handlers.find(reply.request().code()) != null) {
+            reply.observe(observer);
+        }
         if (gate == null) {
             route(reply.request(), reply);
             return;

@@ -3,6 +3,7 @@ package io.ringmq.remoting.transport;
 import io.ringmq.remoting.protocol.Command;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A request that is being handled, and the memory it holds until it is answered. */
 final class PendingReply implements Responder {
@@ -14,6 +15,9 @@ final class PendingReply implements Responder {
     /** Set before the handler is called. */
     private UnaryOperator<Command> answering = UnaryOperator.identity();
 
+    private RemotingServer.@Nullable Observer observer;
+    private long startNanos;
+
     PendingReply(ChannelConnection connection, Command request, int sizeBytes) {
         this.connection = connection;
         this.request = request;
@@ -23,6 +27,11 @@ final class PendingReply implements Responder {
     /** Has the answer pass through a function. */
     void answering(UnaryOperator<Command> function) {
         answering = function;
+    }
+
+    void observe(RemotingServer.Observer answers) {
+        observer = answers;
+        startNanos = answers.nowNanos();
     }
 
     Command request() {
@@ -50,6 +59,9 @@ final class PendingReply implements Responder {
             return request.isOneway();
         }
         Command answer = answering.apply(response);
+        if (observer != null) {
+            observer.answered(request.code(), answer, startNanos);
+        }
         if (!request.isOneway()) {
             connection.answer(answer, sizeBytes);
         }

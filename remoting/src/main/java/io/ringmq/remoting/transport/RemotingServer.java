@@ -9,6 +9,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ConnectionFailedException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -39,6 +40,14 @@ public final class RemotingServer implements AutoCloseable {
     private final ThrottledLog refusals;
     private final @Nullable ConnectionQuotas quotas;
     private final List<Channel> listening = new ArrayList<>();
+
+    /** Hears of the answers to all supported request codes, those of the gate included. Thread-safe, and must be quick. */
+    public interface Observer {
+        long nowNanos();
+
+        /** A request is answered that was read when {@link #nowNanos} gave {@code startNanos}. */
+        void answered(int requestCode, Command answer, long startNanos);
+    }
 
     /** Makes a server that is not listening yet. The event loops stay the caller's to close, after the server. */
     public RemotingServer(ServerOptions options, HandlerTable handlers, ConnectionListener listener, EventLoops loops) {
@@ -104,6 +113,20 @@ public final class RemotingServer implements AutoCloseable {
      */
     public synchronized void alsoOn(int port) {
         int unused = listen(port);
+    }
+
+    /** To be called before the start. */
+    public void observe(Observer observer) {
+        dispatcher.observe(observer);
+    }
+
+    public int connectionCount() {
+        return connectionCount.get();
+    }
+
+    /** Requests that wait for a worker. */
+    public int queuedRequests() {
+        return dispatcher.queued();
     }
 
     private int listen(int port) {

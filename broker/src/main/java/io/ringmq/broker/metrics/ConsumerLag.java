@@ -1,0 +1,208 @@
+package io.ringmq.broker.metrics;
+
+import io.ringmq.broker.pop.GroupQueue;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.broker.state.Topic;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.http.Samples;
+import io.ringmq.store.queue.QueueEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * How far each group is behind in each topic. Counts come from memory. An age takes a look-up in the queue index, so ages
+ * are kept while a group stands still, and a scrape makes a bounded number of look-ups: first for groups that stand still,
+ * then for the largest backlogs. For one thread.
+ */
+final class ConsumerLag {
+    /** A scrape begins no further backlog after so many look-ups; the age of the others is unknown for now. */
+    static final int MAX_LOOKUPS = 2_000;
+
+    /** The store time of no message: later than any. */
+    private static final long NONE = Long.MAX_VALUE;
+
+    private static final Comparator<Backlog> LARGEST = Comparator.comparingLong(backlog -> -backlog.messages);
+    private static final Comparator<Backlog> OLDEST =
+            Comparator.<Backlog>comparingLong(backlog -> backlog.oldestMs).thenComparing(LARGEST);
+
+    private final RingSources ring;
+    private final SharedState state;
+
+    /** The backlogs of the last scrape; no more than the state has offsets. */
+    private Map<String, Backlog> previous = Map.of();
+
+    private int lookups;
+
+    /**
+     * A queue in which a group is behind.
+     *
+     * @param ready the first offset that no consumer has got; {@link #NONE} if they have got all
+     */
+    private record Position(int queueId, long committed, long ready) {}
+
+    /** Of one group in one topic. */
+    private static final class Backlog {
+        private final String topic;
+        private final String group;
+        private final List<Position> positions = new ArrayList<>();
+        private long messages;
+        private long ready;
+        private long oldestMs = NONE;
+        private long oldestReadyMs = NONE;
+        private boolean standsStill;
+
+        Backlog(String topic, String group) {
+            this.topic = topic;
+            this.group = group;
+        }
+
+        boolean lacksAge() {
+            return messages > 0 && oldestMs == NONE;
+        }
+
+        void add(Backlog other) {
+            messages += other.messages;
+            ready += other.ready;
+            takeAges(other);
+        }
+
+        void takeAges(Backlog other) {
+            oldestMs = Math.min(oldestMs, other.oldestMs);
+            oldestReadyMs = Math.min(oldestReadyMs, other.oldestReadyMs);
+        }
+    }
+
+    ConsumerLag(RingSources ring) {
+        this.ring = ring;
+        state = ring.state();
+    }
+
+    void collect(Samples samples, Names names, long nowMs) {
+        List<Backlog> all = new ArrayList<>();
+        for (String group : state.groupsWithOffsets()) {
+            if (!group.equals(SystemTopics.SCHEDULE_GROUP)) {
+                offsets(group).forEach((topic, offsets) -> all.add(count(topic, group, offsets)));
+            }
+        }
+        keepAges(all);
+        lookUpAges(all);
+        all.sort(OLDEST);
+        Names.Split<Backlog> split = names.split(all, backlog -> backlog.topic, backlog -> backlog.group);
+        Backlog others = new Backlog(Names.OTHER, Names.OTHER);
+        split.others().forEach(others::add);
+        split.named().forEach(backlog -> report(samples, backlog, nowMs));
+        report(samples, others, nowMs);
+        samples.gauge(
+                "ringmq_consumer_lag_unknown_ages",
+                "Backlogs whose age this scrape did not look up.",
+                all.stream().filter(Backlog::lacksAge).count());
+    }
+
+    /** By topic and queue id. A queue without an offset counts from its beginning, as in mqadmin's consumerProgress. */
+    private Map<String, long[]> offsets(String group) {
+        Map<String, long[]> byTopic = new HashMap<>();
+        state.forEachOffset(group, (queue, offset) -> {
+            long[] offsets = byTopic.computeIfAbsent(queue.topic(), topic -> new long[readQueues(topic)]);
+            if (queue.queueId() < offsets.length) {
+                offsets[queue.queueId()] = offset;
+            }
+        });
+        return byTopic;
+    }
+
+    private int readQueues(String topic) {
+        TopicConfig config = state.topic(topic);
+        return config == null ? 0 : config.readQueues();
+    }
+
+    private Backlog count(String topic, String group, long[] offsets) {
+        Backlog backlog = new Backlog(topic, group);
+        // What consumers had pulled is ready again when they are gone.
+        Map<Integer, Long> pulled = ring.clients().consumers().members(group).isEmpty()
+                ? Map.of()
+                : ring.traffic().pulledTo(group, topic);
+        for (int queueId = 0; queueId < offsets.length; queueId++) {
+            long end = state.maxOffset(topic, queueId);
+            long committed =
+                    offsets[queueId] >= end ? end : Math.max(offsets[queueId], state.minOffset(topic, queueId));
+            if (committed < end) {
+                long ready =
+                        Math.max(committed, Math.max(pulled.getOrDefault(queueId, 0L), popped(topic, group, queueId)));
+                backlog.messages += end - committed;
+                backlog.ready += Math.max(0, end - ready);
+                backlog.positions.add(new Position(queueId, committed, ready < end ? ready : NONE));
+            }
+        }
+        return backlog;
+    }
+
+    private long popped(String topic, String group, int queueId) {
+        return ring.pops().inFlight() == 0 ? 0 : ring.pops().nextPopOffset(new GroupQueue(group, topic, queueId));
+    }
+
+    private void keepAges(List<Backlog> all) {
+        Map<String, Backlog> current = new HashMap<>();
+        for (Backlog backlog : all) {
+            Topic topic = backlog.messages == 0 ? null : state.find(backlog.topic);
+            if (topic != null) {
+                // By id: a topic that was deleted and made again has other messages at the same offsets.
+                String key = topic.id() + "@" + backlog.group;
+                Backlog before = previous.get(key);
+                if (before != null && before.positions.equals(backlog.positions)) {
+                    backlog.standsStill = true;
+                    backlog.takeAges(before);
+                }
+                current.put(key, backlog);
+            }
+        }
+        previous = current;
+    }
+
+    private void lookUpAges(List<Backlog> all) {
+        List<Backlog> lacking = all.stream()
+                .filter(Backlog::lacksAge)
+                .sorted(Comparator.<Backlog, Boolean>comparing(backlog -> !backlog.standsStill)
+                        .thenComparing(LARGEST))
+                .toList();
+        lookups = 0;
+        for (int i = 0; i < lacking.size() && lookups < MAX_LOOKUPS; i++) {
+            Backlog backlog = lacking.get(i);
+            for (Position at : backlog.positions) {
+                long oldestMs = storeTimeMs(backlog.topic, at.queueId, at.committed);
+                long readyMs = at.ready == at.committed ? oldestMs : storeTimeMs(backlog.topic, at.queueId, at.ready);
+                backlog.oldestMs = Math.min(backlog.oldestMs, oldestMs);
+                backlog.oldestReadyMs = Math.min(backlog.oldestReadyMs, readyMs);
+            }
+        }
+    }
+
+    private long storeTimeMs(String topic, int queueId, long offset) {
+        lookups++;
+        List<QueueEntry> entries = state.read(topic, queueId, offset, 1);
+        return entries.isEmpty() ? NONE : entries.get(0).storeTimestampMs();
+    }
+
+    private static void report(Samples ofRing, Backlog backlog, long nowMs) {
+        Samples samples = Names.subscription(ofRing, backlog.topic, backlog.group);
+        samples.gauge("rocketmq_consumer_lag_messages", "Messages behind the committed offsets.", backlog.messages);
+        samples.gauge("rocketmq_consumer_ready_messages", "Messages that no consumer has got yet.", backlog.ready);
+        samples.gauge(
+                "rocketmq_consumer_inflight_messages",
+                "Messages handed out and not committed.",
+                backlog.messages - backlog.ready);
+        if (!backlog.lacksAge()) {
+            long ageMs = Math.max(0, nowMs - backlog.oldestMs);
+            samples.gauge(
+                    "rocketmq_consumer_lag_latency_milliseconds", "Age of the oldest uncommitted message.", ageMs);
+            samples.gauge("ringmq_consumer_lag_seconds", "Age of the oldest uncommitted message.", ageMs / 1e3);
+            samples.gauge(
+                    "rocketmq_consumer_queueing_latency_milliseconds",
+                    "Age of the oldest ready message.",
+                    Math.max(0, nowMs - backlog.oldestReadyMs));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.ringmq.broker.metrics;
+
+import io.ringmq.broker.admin.RuntimeInfoHandler;
+import io.ringmq.http.Samples;
+import io.ringmq.raft.GroupMembership.MembershipView.Progress;
+import io.ringmq.raft.RaftGroup;
+import io.ringmq.raft.RaftRole;
+import io.ringmq.raft.RaftStatus;
+import io.ringmq.raft.snapshot.Manifest;
+import io.ringmq.raft.stats.GroupStats;
+import io.ringmq.raft.stats.Histogram;
+import io.ringmq.raft.stats.Latencies;
+import io.ringmq.raft.stats.LeaderHistory;
+import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.commitlog.CorruptLogException;
+import java.io.File;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replication and storage of one replica. */
+final class ReplicaMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaMetrics.class);
+
+    private final RaftGroup group;
+    private final GroupStats stats;
+    private final Path stateDir;
+
+    ReplicaMetrics(RaftGroup group, Path stateDir) {
+        this.stateDir = stateDir;
+        this.group = group;
+        stats = group.stats();
+    }
+
+    void collect(Samples samples, long nowMs) {
+        RaftStatus status = group.status();
+        role(samples, status);
+        elections(samples);
+        progress(samples, status.progress());
+        followers(samples);
+        log(samples, status.progress(), nowMs);
+        snapshot(samples, nowMs);
+        state(samples);
+        latency(samples, "ringmq_raft_quorum_seconds", "From the departure of an entry to its commit.", stats.quorum());
+        latency(samples, "ringmq_store_fsync_seconds", "Time to force a file of the log.", stats.fsync());
+    }
+
+    private void role(Samples samples, RaftStatus status) {
+        for (RaftRole role : RaftRole.values()) {
+            samples.with("role", label(role))
+                    .gauge("ringmq_raft_role", "1 for the present role.", role == status.role());
+        }
+        samples.gauge("ringmq_raft_term", "The present term.", status.term());
+        samples.gauge(
+                "ringmq_raft_has_leader",
+                "Whether this replica leads or hears a leader.",
+                RingHealth.hasLeader(status, stats));
+        samples.gauge(
+                "ringmq_raft_voters", "Members with a vote.", status.members().size());
+    }
+
+    private void elections(Samples samples) {
+        LeaderHistory leaders = stats.leaders();
+        for (LeaderHistory.Cause cause : LeaderHistory.Cause.values()) {
+            samples.with("reason", label(cause))
+                    .counter("ringmq_raft_elections_total", "Elections that this replica won.", leaders.won(cause));
+        }
+        samples.counter(
+                "ringmq_raft_leaderless_seconds_total",
+                "Time without a leader before the elections that this replica won.",
+                leaders.leaderlessMs() / 1e3);
+    }
+
+    private static void progress(Samples samples, RaftStatus.Progress progress) {
+        samples.gauge("ringmq_raft_stored_index", "Last entry in the log.", progress.storedIndex());
+        if (progress.committedIndex() > 0) {
+            samples.gauge("ringmq_raft_commit_index", "Last entry known to be committed.", progress.committedIndex());
+            samples.gauge("ringmq_raft_applied_index", "Last entry applied to the state.", progress.appliedIndex());
+        }
+    }
+
+    private void followers(Samples ofRing) {
+        for (Progress peer : group.membership().view().progress()) {
+            Samples samples = ofRing.with("peer", peer.peer().toString()).with("voter", Boolean.toString(peer.voter()));
+            samples.gauge(
+                    "ringmq_raft_follower_up",
+                    "Whether it answers the leader.",
+                    stats.leaders().isRecent(peer.lastContactMs()));
+            // Until its first answer to this leader nothing else is known of it.
+            if (peer.matchIndex() > 0 && peer.lastContactMs() != Progress.NEVER) {
+                follower(samples, peer);
+            }
+        }
+    }
+
+    private void follower(Samples samples, Progress peer) {
+        long lagMs = stats.appends().lagMs(peer.matchIndex());
+        samples.gauge(
+                "ringmq_raft_last_contact_seconds", "Since a follower's last answer.", peer.lastContactMs() / 1e3);
+        samples.gauge("ringmq_raft_match_index", "Last entry that a follower has.", peer.matchIndex());
+        samples.gauge("ringmq_raft_follower_lag_bytes", "Log that a follower lacks.", peer.lagBytes());
+        samples.gauge("ringmq_raft_follower_lag_seconds", "Age of the oldest entry that it lacks.", lagMs / 1e3);
+    }
+
+    private void log(Samples samples, RaftStatus.Progress progress, long nowMs) {
+        CommitLog log = group.log();
+        samples.gauge("rocketmq_storage_size_bytes", "Size of the log.", log.endOffset() - log.startOffset());
+        samples.counter("ringmq_store_repairs_total", "Damaged places that were repaired.", log.repairs());
+        try {
+            long unforced = RuntimeInfoHandler.bytesBehind(log, progress.forcedIndex());
+            long unapplied = RuntimeInfoHandler.bytesBehind(log, progress.appliedIndex());
+            samples.gauge("rocketmq_storage_flush_behind_bytes", "Log that is not forced yet.", unforced);
+            samples.gauge("rocketmq_storage_dispatch_behind_bytes", "Log that is not applied yet.", unapplied);
+            long earliestMs = RuntimeInfoHandler.earliestMessageMs(log);
+            if (earliestMs > 0) {
+                samples.gauge(
+                        "rocketmq_storage_message_reserve_time_milliseconds",
+                        "Age of the oldest message.",
+                        nowMs - earliestMs);
+            }
+        } catch (CorruptLogException | UncheckedIOException e) {
+            LOG.debug("ring {}: the log cannot be read; the other metrics matter all the more", group.name(), e);
+        }
+    }
+
+    /** File.length takes a file that a compaction has just deleted for empty. */
+    private void state(Samples samples) {
+        File[] files = stateDir.toFile().listFiles();
+        if (files != null) {
+            samples.gauge(
+                    "ringmq_store_state_bytes",
+                    "Files of the state.",
+                    Stream.of(files).mapToLong(File::length).sum());
+        }
+    }
+
+    private void snapshot(Samples samples, long nowMs) {
+        Manifest newest = group.snapshots().newest();
+        Instant takenAt = group.snapshots().newestTakenAt();
+        if (newest != null && takenAt != null) {
+            samples.gauge("ringmq_raft_snapshot_index", "Last entry in the newest snapshot.", newest.index());
+            samples.gauge("ringmq_raft_snapshot_bytes", "State in the newest snapshot.", newest.stateBytes());
+            samples.gauge(
+                    "ringmq_raft_snapshot_age_seconds",
+                    "Age of the newest snapshot.",
+                    (nowMs - takenAt.toEpochMilli()) / 1e3);
+        }
+    }
+
+    private static void latency(Samples samples, String name, String help, Latencies latencies) {
+        Histogram.Counts micros = latencies.all();
+        samples.histogram(name, help, micros.bounds(), micros.counts(), micros.sum(), 1e6);
+    }
+
+    private static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,131 @@
+package io.ringmq.broker.metrics;
+
+import io.ringmq.broker.group.Member;
+import io.ringmq.broker.group.MemberTable;
+import io.ringmq.broker.state.Topic;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.traffic.Traffic.Flow;
+import io.ringmq.http.Samples;
+import io.ringmq.raft.stats.Histogram;
+import io.ringmq.remoting.message.TopicNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a ring does for its clients, under RocketMQ 5's names. Traffic is each replica's own. What all replicas share is
+ * reported by the leader alone, so that sums count it once. For one thread.
+ */
+final class ServiceMetrics {
+    private final RingSources ring;
+    private final ConsumerLag lag;
+
+    ServiceMetrics(RingSources ring) {
+        this.ring = ring;
+        lag = new ConsumerLag(ring);
+    }
+
+    void collect(Samples samples, Names names, long nowMs) {
+        bounded(ring.traffic().inflows(), names).forEach(flow -> inflow(samples, flow));
+        bounded(ring.traffic().outflows(), names).forEach(flow -> outflow(samples, flow));
+        Histogram.Counts sizes = ring.traffic().sizes();
+        samples.histogram(
+                "rocketmq_message_size", "Bytes of a stored message.", sizes.bounds(), sizes.counts(), sizes.sum(), 1);
+        if (ring.group().isLeader()) {
+            state(samples, names);
+            clients(samples, names);
+            lag.collect(samples, names, nowMs);
+        }
+    }
+
+    /** Counters are named in the order in which they came: if one moved in or out of the rest, that would seem to jump. */
+    private static List<Flow> bounded(List<Flow> flows, Names names) {
+        flows.sort(
+                Comparator.comparingInt(Flow::rank).thenComparing(Flow::topic).thenComparing(Flow::group));
+        Names.Split<Flow> split = names.split(flows, Flow::topic, Flow::group);
+        long messages = split.others().stream().mapToLong(Flow::messages).sum();
+        long bytes = split.others().stream().mapToLong(Flow::bytes).sum();
+        split.named().add(new Flow(Names.OTHER, Names.OTHER, 0, messages, bytes));
+        return split.named();
+    }
+
+    private void inflow(Samples ofRing, Flow flow) {
+        TopicConfig topic = ring.state().topic(flow.topic());
+        String type = topic == null ? "normal" : topic.attributes().getOrDefault("message.type", "normal");
+        Samples samples = Names.topic(ofRing, flow.topic()).with("message_type", type.toLowerCase(Locale.ROOT));
+        samples.counter("rocketmq_messages_in_total", "Messages stored for producers.", flow.messages());
+        samples.counter("rocketmq_throughput_in_total", "Bytes stored for producers.", flow.bytes());
+    }
+
+    private static void outflow(Samples ofRing, Flow flow) {
+        Samples samples = Names.subscription(ofRing, flow.topic(), flow.group());
+        samples.counter("rocketmq_messages_out_total", "Messages handed to consumers.", flow.messages());
+        samples.counter("rocketmq_throughput_out_total", "Bytes handed to consumers.", flow.bytes());
+    }
+
+    private void state(Samples samples, Names names) {
+        Collection<TopicConfig> topics = ring.state().topics();
+        samples.gauge("rocketmq_topic_number", "Topics.", topics.size());
+        samples.gauge(
+                "rocketmq_consumer_group_number",
+                "Consumer groups.",
+                ring.state().groups().size());
+        samples.gauge(
+                "rocketmq_timing_messages",
+                "Timed messages that wait.",
+                ring.timers().pending());
+        samples.gauge(
+                "rocketmq_half_messages",
+                "Open transactions.",
+                ring.transactions().pendingCount());
+        for (Flow flow : bounded(deadLetters(topics), names)) {
+            Names.subscription(samples, flow.topic(), flow.group())
+                    .counter(
+                            "rocketmq_send_to_dlq_messages_total",
+                            "Dead letters that a group has ever had.",
+                            flow.messages());
+        }
+    }
+
+    private List<Flow> deadLetters(Collection<TopicConfig> topics) {
+        List<Flow> flows = new ArrayList<>();
+        for (TopicConfig config : topics) {
+            String name = config.name();
+            Topic topic = TopicNames.isDeadLetter(name) ? ring.state().find(name) : null;
+            if (topic != null) {
+                flows.add(new Flow(
+                        name,
+                        name.substring(TopicNames.DLQ_PREFIX.length()),
+                        topic.id(),
+                        ring.state().maxOffset(name, 0),
+                        0));
+            }
+        }
+        return flows;
+    }
+
+    private void clients(Samples ofRing, Names names) {
+        Samples samples = ofRing.with("protocol_type", "remoting");
+        MemberTable producers = ring.clients().producers();
+        long connections = producers.groups().stream()
+                .flatMap(group -> producers.members(group).values().stream())
+                .map(Member::connection)
+                .distinct()
+                .count();
+        samples.gauge("rocketmq_producer_connections", "Connections of producers.", connections);
+        List<String> groups =
+                ring.clients().consumers().profiles().keySet().stream().sorted().toList();
+        Names.Split<String> split = names.split(groups, group -> "", group -> group);
+        split.named().forEach(group -> consumers(samples, group, List.of(group)));
+        consumers(samples, Names.OTHER, split.others());
+    }
+
+    private void consumers(Samples samples, String label, List<String> groups) {
+        long members = groups.stream()
+                .mapToLong(group -> ring.clients().consumers().members(group).size())
+                .sum();
+        samples.with("consumer_group", label).gauge("rocketmq_consumer_connections", "Connected consumers.", members);
+    }
+}

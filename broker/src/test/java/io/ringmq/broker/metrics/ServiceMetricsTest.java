@@ -1,0 +1,139 @@
+package io.ringmq.broker.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.http.Monitoring;
+import io.ringmq.http.Samples;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
+import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
+import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ServiceMetricsTest {
+    private static final String IN = "rocketmq_messages_in_total";
+    private static final String LAG = "rocketmq_consumer_lag_messages";
+    private static final String AGE = "ringmq_consumer_lag_seconds";
+
+    private final TestRing ring = new TestRing();
+    private final ServiceMetrics metrics = new ServiceMetrics(ring.ring().sources());
+    private String text = "";
+
+    @AfterEach
+    void close() {
+        ring.close();
+    }
+
+    private void scrape(int limit, Map<String, String> query) {
+        Samples samples = new Samples();
+        metrics.collect(samples, Names.of(limit, query), ring.timer.millis());
+        text = Monitoring.text(samples);
+    }
+
+    /** Values by topic. */
+    private String series(String name) {
+        Map<String, String> values = new TreeMap<>();
+        Pattern.compile("(?m)^" + name + "\\{.*topic=\"(.*?)\"} (.*)")
+                .matcher(text)
+                .results()
+                .forEach(line -> values.put(line.group(1), line.group(2)));
+        return values.toString();
+    }
+
+    private void backlog(String topic, int messages) {
+        ring.createTopic(topic, 1);
+        for (int i = 0; i < messages; i++) {
+            ring.send(topic, "body", "").answer(ResponseCode.SUCCESS);
+        }
+        commit(topic, 0);
+    }
+
+    /** Takes a second. */
+    private void commit(String topic, long offset) {
+        ring.handle(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", topic, 0, offset));
+        ring.timer.advance(1_000);
+    }
+
+    @Test
+    void lagIsCountedAndAgedFromTheCommittedOffset() {
+        backlog("a", 2);
+        ring.send("a", "a second younger", "");
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=3.0}", series(LAG));
+        ring.timer.advance(5_000);
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=6.0}", series(AGE));
+        commit("a", 2);
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=1.0}", series(LAG));
+        assertEquals("{(other)=0.0, a=6.0}", series(AGE));
+        commit("a", 3);
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=0.0}", series(AGE));
+    }
+
+    @Test
+    void pulledMessagesAreInFlightWhileTheirConsumerIsThere() {
+        backlog("a", 40);
+        ConsumerData consumer =
+                new ConsumerData("cg", ConsumeType.CONSUME_PASSIVELY, MessageModel.CLUSTERING, null, List.of(), false);
+        ring.handle(Command.request(RequestCode.HEART_BEAT, Map.of())
+                .withBody(new HeartbeatBody("c", List.of(), List.of(consumer), 0, false).encode()));
+        assertEquals(32, ring.messages("a").size());
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=32.0}", series("rocketmq_consumer_inflight_messages"));
+        assertEquals("{(other)=0.0, a=32.0}", series("rocketmq_messages_out_total"));
+        ring.ring().connectionListener().closed(ring.connection);
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=40.0}", series("rocketmq_consumer_ready_messages"));
+    }
+
+    @Test
+    void beyondTheLimitNamesAreSummedUnlessAskedFor() {
+        backlog("c", 1);
+        backlog("b", 2);
+        backlog("a", 4);
+        commit("c", 1);
+        scrape(1, Map.of());
+        assertEquals("{(other)=6.0, c=1.0}", series(IN), "the first");
+        assertEquals("{(other)=4.0, b=2.0}", series(LAG), "the oldest");
+        scrape(1, Map.of("topic", "a,<none>"));
+        assertEquals("{(other)=2.0, a=4.0, c=1.0}", series(IN));
+        scrape(0, Map.of("topic", "a"));
+        assertEquals("{(other)=7.0}", series(IN));
+    }
+
+    @Test
+    void anAgeBeyondTheBudgetIsAbsentAndComesWithTheNextScrape() {
+        IntStream.range(0, ConsumerLag.MAX_LOOKUPS).forEach(i -> backlog("t" + i, 2));
+        backlog("small", 1);
+        scrape(1, Map.of("topic", "small"));
+        assertTrue(series(LAG).contains("small=1.0"));
+        assertFalse(series(AGE).contains("small"));
+        assertTrue(text.contains("ringmq_consumer_lag_unknown_ages 1.0"));
+        scrape(1, Map.of("topic", "small"));
+        assertTrue(series(AGE).contains("small=1.0"));
+    }
+
+    @Test
+    void aFormerLeaderKeepsItsCountersAndReportsNoLag() {
+        backlog("a", 1);
+        ring.stepDown();
+        scrape(9, Map.of());
+        assertEquals("{(other)=0.0, a=1.0}", series(IN));
+        assertEquals("{}", series(LAG));
+    }
+}

@@ -1,0 +1,63 @@
+package io.ringmq.namesrv.main;
+
+import io.ringmq.http.Monitoring;
+import io.ringmq.http.Problem;
+import io.ringmq.http.Problem.Severity;
+import io.ringmq.http.Samples;
+import io.ringmq.namesrv.route.BrokerAddresses;
+import io.ringmq.namesrv.route.LiveRoutes;
+import io.ringmq.namesrv.route.RouteTable;
+import io.ringmq.remoting.access.AuditLog;
+import io.ringmq.remoting.tls.TlsFiles;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Metrics and health of a nameserver. It is ready without brokers: they could not register with one that is kept from them. */
+record RouteMonitor(
+        LiveRoutes routes,
+        boolean insecure,
+        @Nullable AuditLog audit,
+        @Nullable TlsFiles certificates) implements Monitoring.Subject {
+    private static final long LEADER_ID = 0;
+
+    @Override
+    public void collect(Samples all, Map<String, String> query) {
+        RouteTable table = routes.current();
+        Samples ofNode = all.with("node_type", "nameserver");
+        ofNode.security(
+                insecure,
+                audit == null ? Map.of() : audit.refusalCounts(),
+                certificates == null ? null : certificates.expires());
+        ofNode.gauge(
+                "ringmq_namesrv_rings",
+                "Rings that are registered.",
+                table.brokers().size());
+        for (BrokerAddresses ring : table.brokers()) {
+            Samples samples = ofNode.with("cluster", ring.cluster()).with("node_id", ring.brokerName());
+            samples.gauge(
+                    "ringmq_namesrv_replicas",
+                    "Registered replicas.",
+                    Set.copyOf(ring.byId().values()).size());
+            samples.gauge(
+                    "ringmq_namesrv_has_leader",
+                    "Whether routes name a leader.",
+                    ring.byId().containsKey(LEADER_ID));
+            samples.gauge("ringmq_namesrv_topics", "Topics with a route.", table.topicCount(ring.brokerName()));
+        }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        List<BrokerAddresses> rings = routes.current().brokers();
+        if (rings.isEmpty()) {
+            return List.of(new Problem(
+                    Severity.BEHIND, null, "no_brokers", "no broker has registered; see namesrvAddr of the brokers"));
+        }
+        return rings.stream()
+                .filter(ring -> !ring.byId().containsKey(LEADER_ID))
+                .map(ring -> new Problem(Severity.DEGRADED, ring.brokerName(), "no_leader", "no leader is registered"))
+                .toList();
+    }
+}
