@@ -5,6 +5,7 @@ import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.Frame;
+import io.ringmq.store.commitlog.FrameType;
 import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.RecordReader;
@@ -58,7 +59,7 @@ public final class StoredMessages {
      */
     public @Nullable ByteBuffer at(long physicalOffset) {
         Frame frame = physicalOffset < 0 ? null : log.frameContaining(physicalOffset);
-        if (frame == null || frame.index() > view.appliedIndex()) {
+        if (frame == null || frame.type() != FrameType.DATA || frame.index() > view.appliedIndex()) {
             return null;
         }
         RecordReader records = new RecordReader(frame.body());
