@@ -15,6 +15,7 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-namesrv</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-console</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-http</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

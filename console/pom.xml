@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-http</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft-admin</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>

@@ -114,6 +114,10 @@ class ArchitectureTest {
                 .definedBy("io.ringmq.examples..")
                 .layer("raft-admin")
                 .definedBy("io.ringmq.admin..")
+                .layer("console")
+                .definedBy("io.ringmq.console..")
+                .whereLayer("console")
+                .mayOnlyAccessLayers("http", "raft-admin", "remoting")
                 .whereLayer("remoting")
                 .mayNotAccessAnyLayer()
                 .whereLayer("store")
@@ -131,7 +135,7 @@ class ArchitectureTest {
                 .whereLayer("raft-admin")
                 .mayOnlyAccessLayers("remoting")
                 .whereLayer("broker")
-                .mayOnlyAccessLayers("raft", "store", "namesrv", "http", "remoting")
+                .mayOnlyAccessLayers("raft", "store", "namesrv", "console", "raft-admin", "http", "remoting")
                 .as("modules depend along the arrows of ARCHITECTURE.md");
     }
 

@@ -41,4 +41,8 @@ public interface AdminNode {
      * @throws IOException if it could not be written down; nothing has changed then
      */
     void maintain(boolean on) throws IOException;
+
+    /** What has this process end in good order and returns at once; null if no supervisor would start it again. */
+    @Nullable
+    Runnable restart();
 }

@@ -11,6 +11,7 @@ import io.ringmq.broker.verify.StartVerifyHandler;
 import io.ringmq.broker.verify.Verification;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.snapshot.Manifest;
+import io.ringmq.remoting.header.BrokerHeaders.RestartNodeHeader;
 import io.ringmq.remoting.header.BrokerHeaders.SetMaintenanceHeader;
 import io.ringmq.remoting.header.BrokerHeaders.SnapshotTakenHeader;
 import io.ringmq.remoting.protocol.Command;
@@ -31,8 +32,12 @@ public final class OperatorFeature implements Feature {
             RequestCode.CHANGE_MEMBERS,
             RequestCode.TAKE_SNAPSHOT,
             RequestCode.SET_MAINTENANCE,
+            RequestCode.RESTART_NODE,
             RequestCode.START_VERIFY,
             RequestCode.GET_DIGEST);
+
+    /** Lets the answer leave before the port closes. */
+    private static final long RESTART_DELAY_MS = 200;
 
     private final RingIdentity identity;
     private final RaftGroup group;
@@ -93,6 +98,9 @@ public final class OperatorFeature implements Feature {
                         RequestCode.SET_MAINTENANCE,
                         guard.guarding((request, responder) -> maintain(open.node(), request, responder)))
                 .on(
+                        RequestCode.RESTART_NODE,
+                        guard.guarding((request, responder) -> restart(open.node(), request, responder)))
+                .on(
                         RequestCode.START_VERIFY,
                         guard.guarding(relay.leaderOnly(new StartVerifyHandler(proposals, group.log()))))
                 .on(RequestCode.GET_DIGEST, guard.guarding(new GetDigestHandler(verification, runtime.timer())));
@@ -110,6 +118,21 @@ public final class OperatorFeature implements Feature {
                     ResponseCode.SYSTEM_ERROR, "maintenance could not be written down, nothing has changed: " + e, e);
         }
         responder.reply(request.reply(ResponseCode.SUCCESS, null));
+    }
+
+    /** RESTART_NODE (9155): the process ends, if a supervisor starts it again. */
+    private void restart(AdminNode node, Command request, Responder responder) {
+        boolean dryRun = RestartNodeHeader.parse(request).dryRun();
+        Runnable restart = node.restart();
+        if (restart == null) {
+            throw new CommandException(
+                    ResponseCode.ILLEGAL_OPERATION,
+                    "nothing would start this node again; if something does, set supervised=true");
+        }
+        responder.reply(request.reply(ResponseCode.SUCCESS, null));
+        if (!dryRun) {
+            var unused = runtime.timer().after(RESTART_DELAY_MS, restart);
+        }
     }
 
     /** TAKE_SNAPSHOT (9104): this replica takes a snapshot, and answers when it is durable. Never blocks. */

@@ -22,6 +22,8 @@ import java.util.function.Function;
  * @param monitoring what operators see
  * @param service what clients may do
  * @param security who gets in
+ * @param supervised whether something starts the process again when it ends
+ * @param effective every setting, for people
  */
 public record BrokerConfig(
         NodeSettings node,
@@ -30,7 +32,9 @@ public record BrokerConfig(
         RaftSettings raft,
         MonitoringSettings monitoring,
         ServiceSettings service,
-        SecuritySettings security) {
+        SecuritySettings security,
+        boolean supervised,
+        List<EffectiveSetting> effective) {
 
     /** Holds the secret of operators; empty if the node takes no admin requests. */
     public Optional<Path> adminKeyFile() {
@@ -93,7 +97,9 @@ public record BrokerConfig(
                 RaftSettings.of(values),
                 monitoring,
                 ServiceSettings.of(values),
-                SecuritySettings.of(values));
+                SecuritySettings.of(values),
+                values.get(Keys.SUPERVISED),
+                Keys.ALL.stream().map(values::effective).toList());
     }
 
     /** The tables of all keys in Markdown, the body of docs/configuration.md. */

@@ -92,6 +92,10 @@ final class Keys {
             "Topics, groups, or pairs of both that get a series of their own in each metric of a ring; the others are summed."
                     + " Metrics need no login, so with accessControl=enforcing the default is 0.");
 
+    static final Key<Boolean> SUPERVISED = Key.flag(
+            "supervised",
+            false,
+            "Whether systemd or a container engine starts the node again after exit code 75. If so, the console can restart it.");
     static final Key<Optional<Path>> ADMIN_KEY_FILE = Key.file(
             "adminKeyFile",
             "Holds the secret that raft-admin signs its requests with, 32 characters or more, readable by its owner only; the same"
@@ -350,7 +354,16 @@ final class Keys {
 
     /** All keys by purpose, in the order of the documentation. */
     static final List<KeyGroup> GROUPS = List.of(
-            new KeyGroup("Node and cluster", CLUSTER_NAME, NODE_ID, MEMBERS, JOIN, RINGS, DATA_DIR, ADMIN_KEY_FILE),
+            new KeyGroup(
+                    "Node and cluster",
+                    CLUSTER_NAME,
+                    NODE_ID,
+                    MEMBERS,
+                    JOIN,
+                    RINGS,
+                    DATA_DIR,
+                    SUPERVISED,
+                    ADMIN_KEY_FILE),
             new KeyGroup(
                     "Addresses and connections",
                     BIND_ADDRESS,

@@ -1,7 +1,9 @@
 package io.ringmq.broker.config;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +79,21 @@ public final class LiveKey<T> {
         return ALL.stream().map(LiveKey::stockName).toList();
     }
 
+    /** The settings of a node, with the changes of a ring laid over them. */
+    public static List<EffectiveSetting> over(List<EffectiveSetting> own, Map<String, String> changes) {
+        Map<String, EffectiveSetting> settings = new LinkedHashMap<>();
+        own.forEach(setting -> settings.put(setting.key(), setting));
+        ALL.forEach(live -> live.changed(changes)
+                .ifPresent(value -> settings.put(
+                        live.keyName(),
+                        EffectiveSetting.of(
+                                live.key,
+                                value,
+                                changes.getOrDefault(live.keyName(), ""),
+                                EffectiveSetting.Source.RING))));
+        return List.copyOf(settings.values());
+    }
+
     /** Name in the file, and in what was changed. */
     public String keyName() {
         return key.name();
@@ -107,15 +124,17 @@ public final class LiveKey<T> {
      * @param own value of this node
      */
     public T in(Map<String, String> changes, T own) {
+        return changed(changes).orElse(own);
+    }
+
+    private Optional<T> changed(Map<String, String> changes) {
         String text = changes.get(key.name());
-        if (text == null) {
-            return own;
-        }
         try {
-            return key.parser().apply(text);
+            return Optional.ofNullable(text).map(key.parser());
         } catch (IllegalArgumentException e) {
-            LOG.debug("{} was changed to '{}' by another release, this one keeps to {}", key.name(), text, own, e);
-            return own;
+            LOG.debug(
+                    "{} was changed to '{}' by another release, this one keeps to its own value", key.name(), text, e);
+            return Optional.empty();
         }
     }
 }

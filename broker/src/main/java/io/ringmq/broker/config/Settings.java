@@ -7,15 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed values of one properties file, by key. */
 final class Settings {
     private final Map<Key<?>, Object> values;
-    private final Set<String> given;
+    private final Map<String, Line> given;
 
-    private Settings(Map<Key<?>, Object> values, Set<String> given) {
+    private Settings(Map<Key<?>, Object> values, Map<String, Line> given) {
         this.values = values;
         this.given = given;
     }
@@ -38,7 +37,7 @@ final class Settings {
         if (!problems.isEmpty()) {
             throw new ConfigException(source, problems);
         }
-        return new Settings(values, ours.keySet());
+        return new Settings(values, ours);
     }
 
     /** The lines by our names; what has none is a problem. */
@@ -76,9 +75,16 @@ final class Settings {
         return (T) value;
     }
 
+    EffectiveSetting effective(Key<?> key) {
+        Line line = given.get(key.name());
+        return line == null
+                ? EffectiveSetting.of(key, get(key), String.valueOf(key.defaultText()), EffectiveSetting.Source.DEFAULT)
+                : EffectiveSetting.of(key, get(key), line.text(), EffectiveSetting.Source.FILE);
+    }
+
     /** Whether the file has the key. */
     boolean isGiven(Key<?> key) {
-        return given.contains(key.name());
+        return given.containsKey(key.name());
     }
 
     private static Optional<Object> parse(Key<?> key, @Nullable Line line, List<String> problems) {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ public final class BrokerMain implements Callable<Integer> {
 
     /** A log or a state failed while running (EX_IOERR); the supervisor should start the process again. */
     static final int EXIT_FAILED = 74;
+
+    /** An operator has asked for a restart (EX_TEMPFAIL); the supervisor should start the process again. */
+    static final int EXIT_RESTART = 75;
 
     private static final long LOOK_EVERY_MS = 500;
 
@@ -67,20 +71,26 @@ public final class BrokerMain implements Callable<Integer> {
 
     private static int run(BrokerConfig config) throws IOException, InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler(BrokerMain::uncaught);
-        BrokerProcess broker = BrokerProcess.start(config, BrokerMain::halt);
         CountDownLatch stopping = new CountDownLatch(1);
+        AtomicInteger exitCode = new AtomicInteger(CommandLine.ExitCode.OK);
+        Runnable restart = () -> {
+            log().info("an operator has asked for a restart: this node ends with exit code {}", EXIT_RESTART);
+            exitCode.set(EXIT_RESTART);
+            stopping.countDown();
+        };
+        BrokerProcess broker = BrokerProcess.start(config, BrokerMain::halt, config.supervised() ? restart : null);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> {
                             stopping.countDown();
                             broker.close();
                             // The JVM would end with 143, as if it had been cut short.
-                            Runtime.getRuntime().halt(CommandLine.ExitCode.OK);
+                            Runtime.getRuntime().halt(exitCode.get());
                         },
                         "broker-stop"));
         System.out.println("broker " + config.node().nodeId() + " ready");
         tellOfLeaders(broker, config.node().self(), stopping);
-        return CommandLine.ExitCode.OK;
+        return exitCode.get();
     }
 
     /** The JVM ends by itself when the heap is used up, but not for direct memory, which Java code counts. */

@@ -62,11 +62,13 @@ public final class BrokerProcess implements AutoCloseable {
 
     private final BrokerConfig config;
     private final Consumer<Throwable> onFailure;
+    private final @Nullable Runnable restart;
     private final Closing closing = new Closing();
     private final List<RingSlot> rings = new CopyOnWriteArrayList<>();
 
-    private BrokerProcess(BrokerConfig config, Consumer<Throwable> onFailure) {
+    private BrokerProcess(BrokerConfig config, Consumer<Throwable> onFailure, @Nullable Runnable restart) {
         this.config = config;
+        this.restart = restart;
         this.onFailure = onFailure;
     }
 
@@ -77,7 +79,13 @@ public final class BrokerProcess implements AutoCloseable {
      * @throws IOException if the data directory, an address or the Raft files can not be used
      */
     public static BrokerProcess start(BrokerConfig config, Consumer<Throwable> onFailure) throws IOException {
-        BrokerProcess process = new BrokerProcess(config, onFailure);
+        return start(config, onFailure, null);
+    }
+
+    /** @param restart see {@link AdminNode#restart} */
+    static BrokerProcess start(BrokerConfig config, Consumer<Throwable> onFailure, @Nullable Runnable restart)
+            throws IOException {
+        BrokerProcess process = new BrokerProcess(config, onFailure, restart);
         try {
             process.open();
             return process;
@@ -91,16 +99,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     private void open() throws IOException {
-        DataDirectory data = closing.add(DataDirectory.lock(config.node().dataDir()));
-        data.claim(config.node().clusterName(), config.node().nodeId());
-        data.expectRings(
-                config.node().rings().stream().map(RingEndpoint::groupName).toList());
-        LOG.info(
-                "each ring takes up to {} MiB for state that is not flushed, {} MiB for unanswered requests and {} MiB for those"
-                        + " that wait for replication",
-                config.storage().state().memoryBytes() >> 20,
-                config.network().maxRequestBytesInFlight() >> 20,
-                config.raft().maxPendingBytes() >> 20);
+        DataDirectory data = claimData();
         TlsFiles certificates = certificates();
         ServerTls tls = config.network().tls().server(certificates);
         RaftTls raftTls = new RaftPortTls(config.network(), config.node()).of(certificates);
@@ -127,6 +126,7 @@ public final class BrokerProcess implements AutoCloseable {
                 space,
                 maintenance,
                 scrubber,
+                restart,
                 NodeSecurity.warning(config),
                 certificates);
         AdminAccess admin = admin(data, node);
@@ -134,13 +134,7 @@ public final class BrokerProcess implements AutoCloseable {
         EventLoops loops =
                 closing.add(new EventLoops("client-io", config.network().ioThreads()));
         RemotingClient remoting = client(loops, access, raftTls.speaks() ? certificates : null);
-        Member self = config.node().self();
-        RaftHost host = closing.add(RaftHost.start(RaftHostOptions.of(
-                        new RaftPeer(self.host(), self.port()), config.network().bindAddress())
-                .withGuards(Guards.defaults()
-                        .withIneligibility(space::closedBecause)
-                        .withBootId(BootId.read()))
-                .withTls(raftTls)));
+        RaftHost host = startRaft(space, raftTls);
         NodeMonitor monitor = new NodeMonitor(config, node, access, space, Clock.systemUTC());
         serve(http, monitor);
         RingHosting hosting = new RingHosting(
@@ -149,6 +143,9 @@ public final class BrokerProcess implements AutoCloseable {
             RingSlot slot = closing.add(new RingSlot(hosting, endpoint));
             slot.open();
             rings.add(slot);
+        }
+        if (http != null) {
+            http.route("/", closing.add(NodeConsole.open(config, remoting, admin, access)));
         }
         retain(data, timer, executor);
         scrub(scrubber);
@@ -193,6 +190,30 @@ public final class BrokerProcess implements AutoCloseable {
             closing.add(Monitoring.serve(http, monitor));
             LOG.info("HTTP on port {}", http.start());
         }
+    }
+
+    private DataDirectory claimData() throws IOException {
+        DataDirectory data = closing.add(DataDirectory.lock(config.node().dataDir()));
+        data.claim(config.node().clusterName(), config.node().nodeId());
+        data.expectRings(
+                config.node().rings().stream().map(RingEndpoint::groupName).toList());
+        LOG.info(
+                "each ring takes up to {} MiB for state that is not flushed, {} MiB for unanswered requests and {} MiB for those"
+                        + " that wait for replication",
+                config.storage().state().memoryBytes() >> 20,
+                config.network().maxRequestBytesInFlight() >> 20,
+                config.raft().maxPendingBytes() >> 20);
+        return data;
+    }
+
+    private RaftHost startRaft(DiskSpace space, RaftTls raftTls) {
+        Member self = config.node().self();
+        return closing.add(RaftHost.start(RaftHostOptions.of(
+                        new RaftPeer(self.host(), self.port()), config.network().bindAddress())
+                .withGuards(Guards.defaults()
+                        .withIneligibility(space::closedBecause)
+                        .withBootId(BootId.read()))
+                .withTls(raftTls)));
     }
 
     private @Nullable TlsFiles certificates() throws IOException {
@@ -301,6 +322,7 @@ public final class BrokerProcess implements AutoCloseable {
             DiskSpace space,
             Maintenance maintenance,
             Scrubber scrubber,
+            @Nullable Runnable restart,
             @Nullable String securityWarning,
             @Nullable TlsFiles certificates)
             implements AdminNode {

@@ -40,13 +40,14 @@ final class RingSettingsOf {
                     new WaitingRequests.Bounds(
                             MAX_LONG_POLLS_PER_QUEUE, service.consumers().maxLongPolls()),
                     TransactionSettings.everyMs(service.transactionCheckIntervalMs()),
-                    config.storage().retention());
+                    config.storage().retention(),
+                    config.effective());
         } catch (IllegalArgumentException e) {
             throw new IOException("the settings of ring " + endpoint.name() + " can not be used: " + e.getMessage(), e);
         }
     }
 
-    private static RingIdentity identity(BrokerConfig config, RingEndpoint endpoint) {
+    static RingIdentity identity(BrokerConfig config, RingEndpoint endpoint) {
         NodeSettings node = config.node();
         return new RingIdentity(
                 node.clusterName(),

@@ -16,6 +16,7 @@ import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupFeature;
 import io.ringmq.broker.group.Membership;
+import io.ringmq.broker.inspect.InspectFeature;
 import io.ringmq.broker.lock.LockFeature;
 import io.ringmq.broker.lookup.LookupFeature;
 import io.ringmq.broker.message.MessageRecords;
@@ -237,6 +238,17 @@ final class RingFeatures {
         all.add(new StatisticsFeature(
                 identity, view, traffic, new AfterCommits(commits, runtime.executor())::of, runtime.clock(), relay));
         all.add(new LookupFeature(group, proposals, view, stored, membership, rights, identity.address()));
+        all.add(new InspectFeature(
+                identity,
+                group,
+                parts.shared(),
+                stored,
+                parts.timers(),
+                parts.transactions(),
+                membership.consumers(),
+                traffic,
+                settings.effective(),
+                runtime));
         all.add(new OperatorFeature(identity, group, proposals, verification, leader, relay, runtime, admin));
     }
 

@@ -1,5 +1,6 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.config.EffectiveSetting;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.WaitingRequests;
@@ -9,6 +10,7 @@ import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.transaction.TransactionSettings;
 import io.ringmq.remoting.message.DelayLevels;
+import java.util.List;
 
 /**
  * How a ring behaves on this node.
@@ -19,6 +21,7 @@ import io.ringmq.remoting.message.DelayLevels;
  * @param polling how many pulls may wait
  * @param transactions when producers are asked about transactions
  * @param retention what is deleted of the log
+ * @param effective every setting of the node, for people
  */
 public record RingSettings(
         RingIdentity identity,
@@ -29,4 +32,5 @@ public record RingSettings(
         OffsetCommits.Bounds offsets,
         WaitingRequests.Bounds polling,
         TransactionSettings transactions,
-        RetentionSettings retention) {}
+        RetentionSettings retention,
+        List<EffectiveSetting> effective) {}

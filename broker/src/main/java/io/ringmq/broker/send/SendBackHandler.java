@@ -8,6 +8,8 @@ import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RetryPolicy;
 import io.ringmq.broker.topic.TopicSource;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.console.inspect.Queries.DeadLetterQuery;
 import io.ringmq.remoting.access.Right;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.message.MessageIds;
@@ -78,6 +80,38 @@ public final class SendBackHandler implements RequestHandler {
         int delayLevel = dead ? 0 : delayLevel(header, group, original.reconsumeTimes());
         proposed.add(records.of(again(original, topic, delayLevel)));
         proposals.propose(request, responder, proposed, results -> answer(request, results.get(results.size() - 1)));
+    }
+
+    /**
+     * RESEND_DEAD_LETTER (9154): a copy of a dead letter goes into the retry topic that its group reads, at once and with all
+     * its attempts ahead.
+     */
+    void resend(Command request, Responder responder) {
+        DeadLetterQuery query = Json.query(request, DeadLetterQuery.class);
+        ByteBuffer bytes = stored.at(query.position());
+        WireMessage dead = bytes == null ? null : MessageLayout.read(bytes);
+        if (dead == null || !dead.topic().equals(TopicNames.deadLetter(query.consumerGroup()))) {
+            throw new CommandException(
+                    ResponseCode.QUERY_NOT_FOUND,
+                    "no dead letter of " + query.consumerGroup() + " starts at " + query.position());
+        }
+        TopicSource.Found topic = retryTopic(group(query.consumerGroup()), dead.properties());
+        requireWritable(topic);
+        List<ProposedRecord> proposed = new ArrayList<>(topic.creations());
+        proposed.add(records.of(dead.withTopic(topic.config().name())
+                .withQueueId(0)
+                .withReconsumeTimes(0)
+                .withProperties(MessageRecords.delivered(dead.properties()))));
+        proposals.propose(request, responder, proposed, results -> answer(request, results.get(results.size() - 1)));
+    }
+
+    /** What was popped names its group, and comes again by a retry topic of group and topic. */
+    private TopicSource.Found retryTopic(GroupConfig group, String properties) {
+        String topic = MessageProperties.find(properties, PropertyNames.RETRY_TOPIC);
+        boolean popped = group.name().equals(MessageProperties.find(properties, PropertyNames.ORIGIN_GROUP));
+        return popped && topic != null && TopicNames.reasonInvalid(topic) == null
+                ? topics.internal(TopicNames.popRetry(group.name(), topic), 1)
+                : topics.internal(TopicNames.retry(group.name()), Math.max(1, group.retryQueues()));
     }
 
     /** A consumer that hears of a failure sends a copy of the message itself. */

@@ -53,7 +53,7 @@ public final class SendFeature implements Feature {
     private final Traffic traffic;
     private final String idPrefix;
     private final UnaryOperator<RequestHandler> noticing;
-    private final RequestHandler back;
+    private final SendBackHandler back;
     private final RequestHandler openProducer;
     private final LeaderRelay relay;
 
@@ -103,6 +103,9 @@ public final class SendFeature implements Feature {
                 .on(RequestCode.SEND_MESSAGE_V2, send)
                 .on(RequestCode.SEND_BATCH_MESSAGE, send)
                 .onWorker(RequestCode.CONSUMER_SEND_MSG_BACK, relay.relaying(proposals.storing(back), BACK_PATIENCE_MS))
+                .onWorker(
+                        RequestCode.RESEND_DEAD_LETTER,
+                        relay.relaying(proposals.storing(back::resend), BACK_PATIENCE_MS))
                 .on(RequestCode.OPEN_PRODUCER, relay.leaderOnly(proposals.storing(openProducer)));
     }
 

@@ -25,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -313,6 +314,21 @@ public final class Timers implements StatePart {
         return new Upcoming(look.due, look.nextDueMs);
     }
 
+    /** Shows the messages that wait, in the order of delivery, until the visitor returns false. Thread-safe. */
+    public void visit(BiPredicate<TimerKey, ByteBuffer> visitor) {
+        KeyRange range = KeyRange.of(dueKey(floor.peek()), new byte[] {DUE + 1});
+        store.scan(
+                Family.TIMERS,
+                range,
+                StateStore.Direction.ASCENDING,
+                (key, value) -> visitor.test(timerKey(key), new Waiting(value).message()));
+    }
+
+    private static TimerKey timerKey(byte[] dueKey) {
+        ByteBuffer in = ByteBuffer.wrap(dueKey, 1, 2 * Long.BYTES);
+        return new TimerKey(in.getLong(), in.getLong());
+    }
+
     /**
      * Below which key no message waits, so that looking for the next one does not pass all those that were delivered and that
      * the store has yet to clear away. Thread-safe.
@@ -328,11 +344,14 @@ public final class Timers implements StatePart {
             }
         }
 
+        /** As {@link #start}, for those who do not tell what they have found. */
+        synchronized TimerKey peek() {
+            return lowestSet.compareTo(floor) < 0 ? lowestSet : floor;
+        }
+
         /** Where to look from. What is set while somebody looks counts for the next look. */
         synchronized TimerKey start() {
-            if (lowestSet.compareTo(floor) < 0) {
-                floor = lowestSet;
-            }
+            floor = peek();
             lowestSet = TimerKey.BEHIND_ALL;
             return floor;
         }
@@ -361,8 +380,7 @@ public final class Timers implements StatePart {
 
         @Override
         public boolean visit(byte[] encodedKey, byte[] value) {
-            ByteBuffer in = ByteBuffer.wrap(encodedKey, 1, 2 * Long.BYTES);
-            TimerKey key = new TimerKey(in.getLong(), in.getLong());
+            TimerKey key = timerKey(encodedKey);
             if (first.equals(TimerKey.BEHIND_ALL)) {
                 first = key;
             }

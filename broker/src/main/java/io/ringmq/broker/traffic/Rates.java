@@ -45,6 +45,12 @@ public final class Rates {
         return rate(1) + " " + rate(10) + " " + rate(60);
     }
 
+    /** Events per second over about the last ten seconds. */
+    synchronized double lately() {
+        sample(clock.millis());
+        return rate(10);
+    }
+
     private synchronized void sample(long nowMs) {
         if (nowMs - sampledMs[0] < SAMPLE_INTERVAL_MS) {
             return;

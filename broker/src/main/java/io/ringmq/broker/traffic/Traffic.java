@@ -181,6 +181,16 @@ public final class Traffic {
         return new Totals(figures.now(), figures.todayMorning(), figures.yesterdayMorning(), rates.perSecond());
     }
 
+    /** Messages per second that were stored over about the last ten seconds. */
+    public double storedLately() {
+        return storedRates.lately();
+    }
+
+    /** Messages per second that were handed out over about the last ten seconds. */
+    public double readLately() {
+        return readRates.lately();
+    }
+
     public long bytesStored() {
         return sizes().sum();
     }

@@ -74,6 +74,7 @@ final class BadInputRows {
         rows.addAll(progress());
         rows.addAll(transactions());
         rows.addAll(replies());
+        rows.addAll(ConsoleRows.all());
         return rows;
     }
 
@@ -320,6 +321,7 @@ final class BadInputRows {
                         RequestCode.CHANGE_MEMBERS,
                         RequestCode.TAKE_SNAPSHOT,
                         RequestCode.SET_MAINTENANCE,
+                        RequestCode.RESTART_NODE,
                         RequestCode.START_VERIFY,
                         RequestCode.GET_DIGEST)
                 .stream()

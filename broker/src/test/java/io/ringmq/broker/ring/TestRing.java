@@ -127,7 +127,8 @@ public final class TestRing implements AutoCloseable {
                 new OffsetCommits.Bounds(100, 4),
                 new WaitingRequests.Bounds(2, 4),
                 TransactionSettings.everyMs(30_000),
-                new RetentionSettings(72, Set.of(4), Long.MAX_VALUE, new RetentionSettings.DiskRatios(75, 85, 90)));
+                new RetentionSettings(72, Set.of(4), Long.MAX_VALUE, new RetentionSettings.DiskRatios(75, 85, 90)),
+                List.of());
         UniqueMessageIds ids = new UniqueMessageIds(ADDRESS.getAddress(), 1, timer, new Random(1));
         RingRuntime runtime = new RingRuntime(
                 new SetClock(),

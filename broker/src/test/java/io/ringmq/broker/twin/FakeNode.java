@@ -64,4 +64,9 @@ public final class FakeNode implements AdminNode {
     public String zone() {
         return "zone-a";
     }
+
+    @Override
+    public @Nullable Runnable restart() {
+        return null;
+    }
 }

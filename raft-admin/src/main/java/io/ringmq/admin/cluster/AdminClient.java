@@ -7,6 +7,7 @@ import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
 import io.ringmq.remoting.header.BrokerHeaders.ChangeMembersHeader;
 import io.ringmq.remoting.header.BrokerHeaders.GetDigestHeader;
+import io.ringmq.remoting.header.BrokerHeaders.RestartNodeHeader;
 import io.ringmq.remoting.header.BrokerHeaders.SetMaintenanceHeader;
 import io.ringmq.remoting.header.BrokerHeaders.SnapshotTakenHeader;
 import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +52,15 @@ public final class AdminClient implements AutoCloseable {
     private final AdminKey key;
     private final Clock clock;
     private final RandomGenerator random;
-    private final EventLoops loops = new EventLoops("raft-admin", 1);
-    private final RemotingClient client;
+    private final Transport client;
+    private final Predicate<BrokerData> ours;
+    private final Runnable closing;
+
+    /** Sends requests, as {@link RemotingClient#invoke} does. */
+    @FunctionalInterface
+    public interface Transport {
+        CompletableFuture<Command> invoke(String address, Command request, long timeoutMs);
+    }
 
     /**
      * A client that has asked nobody yet.
@@ -67,12 +76,36 @@ public final class AdminClient implements AutoCloseable {
     /** @param tls null for plain text */
     public AdminClient(
             String namesrvAddresses, AdminKey key, Clock clock, RandomGenerator random, @Nullable ClientTls tls) {
-        this.client =
+        EventLoops loops = new EventLoops("raft-admin", 1);
+        RemotingClient own =
                 new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops, ConnectionListener.NONE, tls);
         this.nameservers = Nameservers.parse(namesrvAddresses);
         this.key = key;
         this.clock = clock;
         this.random = random;
+        this.client = own::invoke;
+        this.ours = ring -> true;
+        this.closing = () -> {
+            own.close();
+            loops.close();
+        };
+    }
+
+    /** A client of the rings of one cluster, over connections that somebody else owns. */
+    public AdminClient(
+            List<String> nameservers,
+            String cluster,
+            AdminKey key,
+            Clock clock,
+            RandomGenerator random,
+            Transport transport) {
+        this.nameservers = List.copyOf(nameservers);
+        this.key = key;
+        this.clock = clock;
+        this.random = random;
+        this.client = transport;
+        this.ours = ring -> ring.cluster().equals(cluster);
+        this.closing = () -> {};
     }
 
     /**
@@ -120,8 +153,9 @@ public final class AdminClient implements AutoCloseable {
         for (Map.Entry<String, CompletableFuture<Command>> one : asked.entrySet()) {
             String who = "nameserver " + one.getKey();
             try {
-                Map<String, BrokerData> brokers =
-                        ClusterInfo.decode(await(who, one.getValue()).body()).brokerAddrTable();
+                Map<String, BrokerData> brokers = new TreeMap<>(
+                        ClusterInfo.decode(await(who, one.getValue()).body()).brokerAddrTable());
+                brokers.values().removeIf(ours.negate());
                 if (!brokers.isEmpty()) {
                     return brokers;
                 }
@@ -256,6 +290,36 @@ public final class AdminClient implements AutoCloseable {
         return await("ring " + ring + " at " + address, client.invoke(address, signed(request), TRANSFER_TIMEOUT_MS));
     }
 
+    /**
+     * Whether a node would be started again after {@link #restart}.
+     *
+     * @param address of one of its replicas
+     * @throws AdminException if it does not answer
+     */
+    public boolean isSupervised(String address) {
+        Command request = signed(Command.request(RequestCode.RESTART_NODE, new RestartNodeHeader(true)));
+        try {
+            await(address, client.invoke(address, request, STATUS_TIMEOUT_MS));
+            return true;
+        } catch (AdminException e) {
+            if (e.isTemporary() || e.isLockedOut()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Has a node end a moment later, so that its supervisor starts it again.
+     *
+     * @param address of one of its replicas
+     * @throws AdminException if it refuses or does not answer
+     */
+    public void restart(String address) {
+        Command request = signed(Command.request(RequestCode.RESTART_NODE, new RestartNodeHeader(false)));
+        await(address, client.invoke(address, request, STATUS_TIMEOUT_MS));
+    }
+
     private Map<String, CompletableFuture<Command>> ask(BrokerData broker) {
         Map<String, CompletableFuture<Command>> asked = new LinkedHashMap<>();
         broker.brokerAddrs().values().stream().distinct().forEach(address -> {
@@ -312,7 +376,6 @@ public final class AdminClient implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
-        loops.close();
+        closing.run();
     }
 }

@@ -145,11 +145,16 @@ public final class Downtime {
         return peer.lastContactMs() < 0 || peer.lastContactMs() > AWAY_MS;
     }
 
+    /** Whether a member is known to lack more than a follower of a busy leader does. */
+    public static boolean isBehind(PeerView peer) {
+        return peer.matchIndex() > 0 && (peer.lagEntries() > CLOSE_ENTRIES || peer.lagBytes() > CLOSE_BYTES);
+    }
+
     private static Optional<String> distance(String id, PeerView peer) {
         if (isAway(peer)) {
             return Optional.of(id + " does not answer the leader");
         }
-        if (peer.matchIndex() == 0 || peer.lagEntries() > CLOSE_ENTRIES || peer.lagBytes() > CLOSE_BYTES) {
+        if (peer.matchIndex() == 0 || isBehind(peer)) {
             return Optional.of(String.format(
                     Locale.ROOT, "%s lacks %d entries, %.1f MiB", id, peer.lagEntries(), peer.lagBytes() / MIB));
         }

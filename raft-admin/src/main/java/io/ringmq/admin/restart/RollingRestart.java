@@ -63,7 +63,8 @@ public final class RollingRestart {
         spreadLeaders();
     }
 
-    private void spreadLeaders() {
+    /** The last step of {@link #run}. */
+    public void spreadLeaders() {
         try {
             for (LeaderSpread.Move move : Rebalance.plan(admin.rings())) {
                 progress.accept(move.ring() + ": " + move.from() + " -> " + move.to());
@@ -110,7 +111,8 @@ public final class RollingRestart {
         return nodes.stream().map(Node::id).collect(Collectors.joining(","));
     }
 
-    private void restart(Node node) {
+    /** One step of {@link #run}. After a failure the node may be in maintenance. */
+    public void restart(Node node) {
         AtomicReference<Node> before = new AtomicReference<>(node);
         waiting.until("the rings of " + node.id() + " to be whole", rings -> {
             Node now = Node.find(rings, node.id());
@@ -121,7 +123,16 @@ public final class RollingRestart {
         Node last = Objects.requireNonNull(before.get());
         settle();
         restarter.restart(last);
-        waiting.until(node.id() + " to be back", rings -> Downtime.afterRestart(rings, last));
+        finish(last);
+    }
+
+    /**
+     * Waits until a node is back and ends its maintenance.
+     *
+     * @param node as it was before its restart
+     */
+    public void finish(Node node) {
+        waiting.until(node.id() + " to be back", rings -> Downtime.afterRestart(rings, node));
         maintenance.end(node.id());
         progress.accept(node.id() + " was restarted");
     }

@@ -48,8 +48,13 @@ public final class Rights {
     private static final Needs NOTHING = request -> List.of();
 
     /** Of the ports of a ring. */
-    public static final Rights BROKER =
-            new Rights().producing().consuming().inspecting().administering().operating();
+    public static final Rights BROKER = new Rights()
+            .producing()
+            .consuming()
+            .inspecting()
+            .administering()
+            .operating()
+            .console();
 
     /** Of a nameserver. */
     public static final Rights NAMESERVER = new Rights().routing();
@@ -260,7 +265,29 @@ public final class Rights {
                 RequestCode.CHANGE_MEMBERS,
                 RequestCode.TAKE_SNAPSHOT,
                 RequestCode.SET_MAINTENANCE,
+                RequestCode.RESTART_NODE,
                 RequestCode.START_VERIFY);
+        return this;
+    }
+
+    private Rights console() {
+        read(
+                every(ResourceType.CLUSTER, GET),
+                RequestCode.INSPECT_REPLICA,
+                RequestCode.INSPECT_SETTINGS,
+                RequestCode.LIST_TIMERS,
+                RequestCode.LIST_TRANSACTIONS);
+        read(every(ResourceType.TOPIC, LIST), RequestCode.LIST_TOPICS);
+        read(every(ResourceType.GROUP, LIST), RequestCode.LIST_GROUPS);
+        read(
+                topic(SUB, GET),
+                RequestCode.INSPECT_TOPIC,
+                RequestCode.BROWSE_TOPIC,
+                RequestCode.BROWSE_QUEUE,
+                RequestCode.LOCATE_MESSAGE);
+        read(group(CONSUMER_GROUP, GET), RequestCode.INSPECT_GROUP, RequestCode.LIST_CLIENTS);
+        read(group(CONSUMER_GROUP, UPDATE).and(topic(UPDATE)), RequestCode.PREVIEW_RESET);
+        change(group(CONSUMER_GROUP, UPDATE), RequestCode.RESEND_DEAD_LETTER);
         return this;
     }
 

@@ -178,6 +178,11 @@ public final class AdminKey {
         return intact ? new Proof(Long.parseLong(time), nonce) : null;
     }
 
+    /** Whether a text that somebody has typed is this key. The time that it takes tells nothing of the key. */
+    public boolean matches(String text) {
+        return MessageDigest.isEqual(secret(text).getBytes(StandardCharsets.UTF_8), key.getEncoded());
+    }
+
     private static boolean isSigned(SecretKeySpec key, Command request, String given) {
         byte[] expected = HexFormat.of().formatHex(signature(key, request)).getBytes(StandardCharsets.US_ASCII);
         return MessageDigest.isEqual(expected, given.getBytes(StandardCharsets.UTF_8));

@@ -7,6 +7,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -295,6 +296,32 @@ public final class ClientBodies {
             out.beginObject()
                     .list("lockOKMQSet", lockedQueues, (o, value) -> value.write(o))
                     .endObject();
+        }
+    }
+
+    /**
+     * Part of a consumer's answer to GET_CONSUMER_RUNNING_INFO.
+     *
+     * @param threads their stack traces, or null if it does not tell them
+     */
+    public record RunningInfoBody(
+            Map<String, String> properties, @Nullable String threads) {
+        public static RunningInfoBody decode(ByteBuffer json) {
+            return JsonIn.decodeWithObjectKeys("ConsumerRunningInfo", json, RunningInfoBody::read);
+        }
+
+        private static RunningInfoBody read(JsonIn in) {
+            in.beginObject();
+            Map<String, String> properties = Map.of();
+            String threads = null;
+            for (String name = in.nextName(); name != null; name = in.nextName()) {
+                switch (name) {
+                    case "properties" -> properties = new TreeMap<>(in.map(JsonIn::string));
+                    case "jstack" -> threads = in.string();
+                    default -> in.skip();
+                }
+            }
+            return new RunningInfoBody(properties, threads);
         }
     }
 }

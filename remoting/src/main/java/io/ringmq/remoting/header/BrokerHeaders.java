@@ -163,4 +163,20 @@ public final class BrokerHeaders {
             return new HeaderWriter().put("id", id).fields();
         }
     }
+
+    /**
+     * RESTART_NODE.
+     *
+     * @param dryRun only asks whether the node would do it
+     */
+    public record RestartNodeHeader(boolean dryRun) implements Header {
+        public static RestartNodeHeader parse(Command request) {
+            return new RestartNodeHeader(new HeaderReader(request).bool("dryRun"));
+        }
+
+        @Override
+        public Map<String, String> toFields() {
+            return Map.of("dryRun", Boolean.toString(dryRun));
+        }
+    }
 }

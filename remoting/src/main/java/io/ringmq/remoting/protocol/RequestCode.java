@@ -175,6 +175,51 @@ public final class RequestCode {
     /** RingMQ's own: makes a producer known that numbers its messages; see {@code SequenceFields}. */
     public static final int OPEN_PRODUCER = 9131;
 
+    /** RingMQ's own, for the console: rates, disk and totals of a replica. */
+    public static final int INSPECT_REPLICA = 9141;
+
+    /** RingMQ's own, for the console: the settings of a node, and where they come from. */
+    public static final int INSPECT_SETTINGS = 9142;
+
+    /** RingMQ's own, for the console: the first topics in some order, with their figures. */
+    public static final int LIST_TOPICS = 9143;
+
+    /** RingMQ's own, for the console: the first groups in some order, with their figures. */
+    public static final int LIST_GROUPS = 9144;
+
+    /** RingMQ's own, for the console: some queues of a topic. */
+    public static final int INSPECT_TOPIC = 9145;
+
+    /** RingMQ's own, for the console: how far a group is in some of its queues. */
+    public static final int INSPECT_GROUP = 9146;
+
+    /** RingMQ's own, for the console: some connected consumers of a group. */
+    public static final int LIST_CLIENTS = 9147;
+
+    /** RingMQ's own, for the console: what a reset of offsets would do. */
+    public static final int PREVIEW_RESET = 9148;
+
+    /** RingMQ's own, for the console: messages of all queues of a topic. */
+    public static final int BROWSE_TOPIC = 9149;
+
+    /** RingMQ's own, for the console: messages of one queue. */
+    public static final int BROWSE_QUEUE = 9150;
+
+    /** RingMQ's own, for the console: a message and its entry of the log. */
+    public static final int LOCATE_MESSAGE = 9151;
+
+    /** RingMQ's own, for the console: the timed messages that are due first. */
+    public static final int LIST_TIMERS = 9152;
+
+    /** RingMQ's own, for the console: the open transactions that are checked first. */
+    public static final int LIST_TRANSACTIONS = 9153;
+
+    /** RingMQ's own, for the console: gives a dead letter to its group again. */
+    public static final int RESEND_DEAD_LETTER = 9154;
+
+    /** RingMQ's own, for the console: ends a node that a supervisor starts again. Signed. */
+    public static final int RESTART_NODE = 9155;
+
     /** RingMQ's own, from a nameserver over a broker's connection: whether a user may make a request. */
     public static final int CHECK_ACCESS = 9161;
 

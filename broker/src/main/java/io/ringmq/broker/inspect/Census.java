@@ -1,0 +1,366 @@
+package io.ringmq.broker.inspect;
+
+import io.ringmq.broker.feature.RingIdentity;
+import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.ConsumerProfile;
+import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.state.TopicQueue;
+import io.ringmq.broker.traffic.Traffic;
+import io.ringmq.console.inspect.Queries.GroupQuery;
+import io.ringmq.console.inspect.Queries.ListQuery;
+import io.ringmq.console.inspect.Queries.ResetQuery;
+import io.ringmq.console.inspect.Queries.Sort;
+import io.ringmq.console.inspect.Queries.TopicQuery;
+import io.ringmq.console.inspect.Reports.Client;
+import io.ringmq.console.inspect.Reports.Consumers;
+import io.ringmq.console.inspect.Reports.Detail;
+import io.ringmq.console.inspect.Reports.Listing;
+import io.ringmq.console.inspect.Reports.Move;
+import io.ringmq.console.inspect.Reports.Moves;
+import io.ringmq.console.inspect.Reports.QueueLag;
+import io.ringmq.console.inspect.Reports.QueueSpan;
+import io.ringmq.console.inspect.Reports.Subscribed;
+import io.ringmq.console.inspect.Row;
+import io.ringmq.console.inspect.Row.GroupRow;
+import io.ringmq.console.inspect.Row.TopicRow;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.store.queue.Boundary;
+import io.ringmq.store.queue.QueueEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The topics and groups of a ring with their figures. Lists come from memory; only ages read the index. Thread-safe. */
+final class Census {
+    /** A count is reused for this many times as long as it took, so that open consoles cost a ring little. */
+    private static final int REUSE_FACTOR = 30;
+
+    private static final long MAX_REUSE_MS = 2_000;
+
+    private final String ring;
+    private final SharedState view;
+    private final Traffic traffic;
+    private final ConsumerGroups consumers;
+    private final RingRuntime runtime;
+    private final Set<String> systemTopics;
+    private final Set<String> systemGroups =
+            SystemTopics.groups().stream().map(GroupConfig::name).collect(Collectors.toSet());
+    private Count last = new Count(List.of(), List.of(), Long.MIN_VALUE);
+
+    /** Every topic, and every group of users. */
+    record Count(List<TopicRow> topics, List<GroupRow> groups, long staleAtMs) {}
+
+    Census(RingIdentity identity, SharedState view, Traffic traffic, ConsumerGroups consumers, RingRuntime runtime) {
+        this.ring = identity.ringName();
+        this.view = view;
+        this.traffic = traffic;
+        this.consumers = consumers;
+        this.runtime = runtime;
+        systemTopics = SystemTopics.topics(identity.clusterName(), ring, 1).stream()
+                .map(TopicConfig::name)
+                .collect(Collectors.toSet());
+    }
+
+    synchronized Count count() {
+        long beganMs = runtime.uptimeMs().getAsLong();
+        if (beganMs < last.staleAtMs()) {
+            return last;
+        }
+        Map<String, LongSummaryStatistics> lagByTopic = new HashMap<>();
+        List<GroupRow> groups = new ArrayList<>();
+        for (String group : groupNames()) {
+            Map<String, Long> lags = lags(group, topicsOf(group));
+            lags.forEach((topic, lag) -> lagByTopic
+                    .computeIfAbsent(topic, any -> new LongSummaryStatistics())
+                    .accept(lag));
+            groups.add(row(group, lags, false));
+        }
+        LongSummaryStatistics noGroups = new LongSummaryStatistics();
+        List<TopicRow> topics = view.topics().stream()
+                .map(topic -> row(topic, lagByTopic.getOrDefault(topic.name(), noGroups)))
+                .toList();
+        long nowMs = runtime.uptimeMs().getAsLong();
+        last = new Count(topics, groups, nowMs + Math.min(MAX_REUSE_MS, REUSE_FACTOR * (nowMs - beganMs)));
+        return last;
+    }
+
+    private Set<String> groupNames() {
+        Set<String> names = new HashSet<>(view.groupsWithOffsets());
+        view.groups().forEach(group -> names.add(group.name()));
+        names.removeAll(systemGroups);
+        return names;
+    }
+
+    private Stream<String> groupsOf(String topic) {
+        return view.groupsConsuming(topic).stream().filter(group -> !systemGroups.contains(group));
+    }
+
+    boolean isOfUsers(String topic) {
+        return !(systemTopics.contains(topic)
+                || TopicNames.isSystem(topic)
+                || TopicNames.isRetry(topic)
+                || TopicNames.isDeadLetter(topic));
+    }
+
+    /** @param names the rows that are wanted; empty for those that the query selects */
+    Listing<TopicRow> topics(ListQuery query, Set<String> names) {
+        return list(count().topics().stream().filter(row -> query.system() || isOfUsers(row.name())), query, names);
+    }
+
+    /** @param names as for {@link #topics} */
+    Listing<GroupRow> groups(ListQuery query, Set<String> names) {
+        Stream<GroupRow> rows = query.consuming().isEmpty()
+                ? count().groups().stream()
+                : groupsOf(query.consuming()).map(group -> row(group, query.consuming(), false));
+        boolean all = !query.deadLetters() || !names.isEmpty();
+        Listing<GroupRow> listing = list(rows.filter(row -> all || row.figure(Sort.DEAD_LETTERS) > 0), query, names);
+        return query.ages()
+                ? new Listing<>(
+                        listing.rows().stream()
+                                .map(row -> row(row.name(), query.consuming(), true))
+                                .toList(),
+                        listing.total(),
+                        listing.namesHash())
+                : listing;
+    }
+
+    private static <R extends Row<R>> Listing<R> list(Stream<R> rows, ListQuery query, Set<String> names) {
+        String search = query.search().toLowerCase(Locale.ROOT);
+        List<R> matching = rows.filter(row -> names.isEmpty()
+                        ? row.name().toLowerCase(Locale.ROOT).contains(search)
+                        : names.contains(row.name()))
+                .toList();
+        // Plain hash codes of numbered names add up alike too easily.
+        long hash = matching.stream()
+                .mapToLong(row -> new SplittableRandom(row.name().hashCode()).nextLong())
+                .sum();
+        return new Listing<>(
+                matching.stream().sorted(query.<R>order()).limit(query.limit()).toList(), matching.size(), hash);
+    }
+
+    private TopicRow row(TopicConfig topic, LongSummaryStatistics lags) {
+        return new TopicRow(
+                topic.name(),
+                (long) topic.queues(),
+                messages(topic),
+                traffic.storedPerSecond(topic.name()),
+                lags.getCount(),
+                lags.getSum());
+    }
+
+    /** @param topic empty for all of the group's */
+    private GroupRow row(String group, String topic, boolean withAge) {
+        return row(group, lags(group, topic.isEmpty() ? topicsOf(group) : Set.of(topic)), withAge);
+    }
+
+    private GroupRow row(String group, Map<String, Long> lags, boolean withAge) {
+        Set<String> topics = lags.keySet();
+        Set<String> read = Objects.requireNonNullElse(topics.isEmpty() ? consumers.topics(group) : null, topics);
+        return new GroupRow(
+                group,
+                read.stream().filter(topic -> !TopicNames.isRetry(topic)).count(),
+                (long) consumers.members(group).size(),
+                read.stream()
+                        .mapToDouble(topic -> traffic.readPerSecond(group, topic))
+                        .sum(),
+                lags.values().stream().reduce(Long::sum).orElse(null),
+                withAge ? ageMs(group, topics) : null,
+                messages(view.topic(TopicNames.deadLetter(group))));
+    }
+
+    private @Nullable Long ageMs(String group, Set<String> topics) {
+        return queues(topics)
+                .map(queue -> progress(group, queue).lagMs())
+                .filter(Objects::nonNull)
+                .max(Long::compare)
+                .orElse(null);
+    }
+
+    private long messages(@Nullable TopicConfig topic) {
+        long messages = 0;
+        for (int queue = 0; topic != null && queue < topic.queues(); queue++) {
+            long min = view.minOffset(topic.name(), queue);
+            messages += view.maxOffset(topic.name(), queue) - min;
+        }
+        return messages;
+    }
+
+    private Set<String> topicsOf(String group) {
+        Set<String> topics = new TreeSet<>();
+        view.forEachOffset(group, (queue, offset) -> topics.add(queue.topic()));
+        return topics;
+    }
+
+    private Map<String, Long> lags(String group, Set<String> topics) {
+        Map<String, Long> lags = new HashMap<>();
+        topics.forEach(topic -> lags.put(topic, lag(group, topic)));
+        return lags;
+    }
+
+    private long lag(String group, String topic) {
+        long lag = 0;
+        for (int queue = readQueues(topic) - 1; queue >= 0; queue--) {
+            lag += Math.max(0, view.maxOffset(topic, queue) - next(group, topic, queue));
+        }
+        return lag;
+    }
+
+    /** What retention has deleted does not wait any more. */
+    private long next(String group, String topic, int queue) {
+        return Math.max(view.minOffset(topic, queue), view.committedOffset(group, topic, queue));
+    }
+
+    private int readQueues(String topic) {
+        TopicConfig config = view.topic(topic);
+        return config == null ? 0 : config.readQueues();
+    }
+
+    private Stream<TopicQueue> queues(Set<String> topics) {
+        return topics.stream()
+                .flatMap(
+                        topic -> IntStream.range(0, readQueues(topic)).mapToObj(queue -> new TopicQueue(topic, queue)));
+    }
+
+    Detail<TopicRow, QueueSpan> topic(TopicQuery query) {
+        TopicConfig topic = existing(view, query.topic());
+        LongSummaryStatistics lags = groupsOf(topic.name())
+                .mapToLong(group -> lag(group, topic.name()))
+                .summaryStatistics();
+        List<QueueSpan> queues = IntStream.range(query.offset(), topic.queues())
+                .limit(query.limit())
+                .mapToObj(queue -> span(topic, queue))
+                .toList();
+        return new Detail<>(row(topic, lags), queues, topic.queues());
+    }
+
+    private QueueSpan span(TopicConfig topic, int queue) {
+        long min = view.minOffset(topic.name(), queue);
+        long max = view.maxOffset(topic.name(), queue);
+        return new QueueSpan(
+                ring,
+                queue,
+                topic.readable() && queue < topic.readQueues(),
+                topic.writable() && queue < topic.writeQueues(),
+                min,
+                max,
+                storedAt(topic.name(), queue, min),
+                storedAt(topic.name(), queue, max - 1));
+    }
+
+    Detail<GroupRow, QueueLag> group(GroupQuery query) {
+        String group = existing(query.consumerGroup());
+        Set<String> topics = topicsOf(group);
+        List<QueueLag> queues = queues(topics)
+                .skip(query.offset())
+                .limit(query.limit())
+                .map(queue -> progress(group, queue))
+                .toList();
+        return new Detail<>(
+                row(group, "", true),
+                queues,
+                topics.stream().mapToInt(this::readQueues).sum());
+    }
+
+    private QueueLag progress(String group, TopicQueue queue) {
+        String topic = queue.topic();
+        long committed = view.committedOffset(group, topic, queue.queueId());
+        long min = view.minOffset(topic, queue.queueId());
+        long max = view.maxOffset(topic, queue.queueId());
+        long next = Math.min(max, Math.max(min, committed));
+        long nowMs = runtime.clock().millis();
+        Long sinceMs = next == max ? Long.valueOf(nowMs) : storedAt(topic, queue.queueId(), next);
+        return new QueueLag(
+                ring,
+                topic,
+                queue.queueId(),
+                min,
+                max,
+                committed < 0 ? null : committed,
+                max - next,
+                sinceMs == null ? null : Math.max(0, nowMs - sinceMs),
+                committed >= 0 && committed < min);
+    }
+
+    private @Nullable Long storedAt(String topic, int queue, long offset) {
+        List<QueueEntry> entries = view.read(topic, queue, offset, 1);
+        return entries.isEmpty() ? null : entries.get(0).storeTimestampMs();
+    }
+
+    Consumers clients(GroupQuery query) {
+        String group = existing(query.consumerGroup());
+        var members = new TreeMap<>(consumers.members(group)).values();
+        List<Client> clients = members.stream()
+                .skip(query.offset())
+                .limit(query.limit())
+                .map(member -> new Client(
+                        member.clientId(),
+                        member.connection().remoteAddress(),
+                        member.language().name(),
+                        member.version()))
+                .toList();
+        ConsumerProfile profile = consumers.profile(group);
+        if (profile == null) {
+            return new Consumers(null, List.of(), clients, members.size());
+        }
+        List<Subscribed> subscriptions = new TreeMap<>(profile.subscriptions())
+                .values().stream()
+                        .map(wanted -> new Subscribed(wanted.topic(), wanted.expressionType(), wanted.expression()))
+                        .toList();
+        return new Consumers(
+                profile.isBroadcasting() ? "BROADCASTING" : "CLUSTERING", subscriptions, clients, members.size());
+    }
+
+    Moves previewReset(ResetQuery query) {
+        TopicConfig topic = existing(view, query.topic());
+        String group = existing(query.consumerGroup());
+        return new Moves(IntStream.range(0, topic.readQueues())
+                .mapToObj(queue -> move(group, topic.name(), queue, query.timeMs()))
+                .toList());
+    }
+
+    private Move move(String group, String topic, int queue, long timeMs) {
+        long committed = view.committedOffset(group, topic, queue);
+        long max = view.maxOffset(topic, queue);
+        long next = Math.min(max, next(group, topic, queue));
+        long to = timeMs < 0 ? max : view.offsetByTimestamp(topic, queue, timeMs, Boundary.LOWER);
+        return new Move(
+                ring, queue, committed < 0 ? null : committed, to, Math.max(0, next - to), Math.max(0, to - next));
+    }
+
+    private String existing(String group) {
+        if (view.group(group) == null
+                && view.committedOffsets(group).isEmpty()
+                && consumers.members(group).isEmpty()) {
+            throw new CommandException(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "there is no group " + group);
+        }
+        return group;
+    }
+
+    static TopicConfig existing(RingView view, String topic) {
+        TopicConfig config = view.topic(topic);
+        if (config == null) {
+            throw new CommandException(ResponseCode.TOPIC_NOT_EXIST, "there is no topic " + topic);
+        }
+        return config;
+    }
+}

@@ -1,0 +1,169 @@
+package io.ringmq.broker.inspect;
+
+import io.ringmq.broker.config.EffectiveSetting;
+import io.ringmq.broker.config.LiveKey;
+import io.ringmq.broker.feature.DiskUsage;
+import io.ringmq.broker.feature.Feature;
+import io.ringmq.broker.feature.RingIdentity;
+import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.WriteGate;
+import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.timer.Timers;
+import io.ringmq.broker.traffic.Traffic;
+import io.ringmq.broker.transaction.Transactions;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.console.inspect.Queries.BrowseQuery;
+import io.ringmq.console.inspect.Queries.GroupQuery;
+import io.ringmq.console.inspect.Queries.ListQuery;
+import io.ringmq.console.inspect.Queries.MessageQuery;
+import io.ringmq.console.inspect.Queries.QueueQuery;
+import io.ringmq.console.inspect.Queries.ResetQuery;
+import io.ringmq.console.inspect.Queries.Sort;
+import io.ringmq.console.inspect.Queries.TopicQuery;
+import io.ringmq.console.inspect.Queries.WaitingQuery;
+import io.ringmq.console.inspect.Reports.Configuration;
+import io.ringmq.console.inspect.Reports.Configured;
+import io.ringmq.console.inspect.Reports.Summary;
+import io.ringmq.console.inspect.Reports.Totals;
+import io.ringmq.console.inspect.Row.GroupRow;
+import io.ringmq.console.inspect.Row.TopicRow;
+import io.ringmq.raft.RaftGroup;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RequestHandler;
+import io.ringmq.store.commitlog.OffsetRemovedException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The console's questions. Any replica answers them from what it has applied, and every answer has a bound. */
+public final class InspectFeature implements Feature {
+    private final String nodeId;
+    private final RaftGroup group;
+    private final Traffic traffic;
+    private final WriteGate gate;
+    private final Supplier<List<EffectiveSetting>> settings;
+    private final Census census;
+    private final MessageBrowser messages;
+    private final WaitingMessages waiting;
+
+    public InspectFeature(
+            RingIdentity identity,
+            RaftGroup group,
+            SharedState view,
+            StoredMessages stored,
+            Timers timers,
+            Transactions transactions,
+            ConsumerGroups consumers,
+            Traffic traffic,
+            List<EffectiveSetting> ownSettings,
+            RingRuntime runtime) {
+        this.nodeId = identity.nodeId();
+        this.group = group;
+        this.traffic = traffic;
+        gate = runtime.gate();
+        settings = () -> LiveKey.over(ownSettings, view.changedSettings());
+        census = new Census(identity, view, traffic, consumers, runtime);
+        messages = new MessageBrowser(identity.ringName(), group.log(), view, stored);
+        waiting = new WaitingMessages(identity.ringName(), view, stored, timers, transactions);
+    }
+
+    @Override
+    public void register(HandlerTable.Builder table) {
+        table.onWorker(RequestCode.INSPECT_REPLICA, answering(request -> summary()))
+                .onWorker(RequestCode.INSPECT_SETTINGS, answering(request -> configuration()))
+                .onWorker(RequestCode.LIST_TOPICS, listing(census::topics))
+                .onWorker(RequestCode.LIST_GROUPS, listing(census::groups))
+                .onWorker(RequestCode.INSPECT_TOPIC, answering(TopicQuery.class, census::topic))
+                .onWorker(RequestCode.INSPECT_GROUP, answering(GroupQuery.class, census::group))
+                .onWorker(RequestCode.LIST_CLIENTS, answering(GroupQuery.class, census::clients))
+                .onWorker(RequestCode.PREVIEW_RESET, answering(ResetQuery.class, census::previewReset))
+                .onWorker(RequestCode.BROWSE_TOPIC, answering(BrowseQuery.class, messages::browse))
+                .onWorker(RequestCode.BROWSE_QUEUE, answering(QueueQuery.class, messages::queue))
+                .onWorker(RequestCode.LOCATE_MESSAGE, answering(MessageQuery.class, messages::locate))
+                .onWorker(RequestCode.LIST_TIMERS, answering(WaitingQuery.class, waiting::timed))
+                .onWorker(RequestCode.LIST_TRANSACTIONS, answering(WaitingQuery.class, waiting::transactions));
+    }
+
+    private static <Q extends Record> RequestHandler answering(Class<Q> query, Function<Q, Object> answer) {
+        return answering(request -> answer.apply(Json.query(request, query)));
+    }
+
+    private static RequestHandler answering(Function<Command, Object> answer) {
+        return (request, responder) -> {
+            try {
+                responder.reply(Json.reply(request, answer.apply(request)));
+            } catch (OffsetRemovedException e) {
+                throw new CommandException(
+                        ResponseCode.SYSTEM_BUSY, "retention has just deleted these messages; ask again", e);
+            }
+        };
+    }
+
+    private static RequestHandler listing(BiFunction<ListQuery, Set<String>, Object> list) {
+        return answering(request -> list.apply(Json.query(request, ListQuery.class), names(request.body())));
+    }
+
+    private static Set<String> names(ByteBuffer body) {
+        try {
+            return body.hasRemaining() ? new HashSet<>(Arrays.asList(Json.decode(body, String[].class))) : Set.of();
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER, "the body must be empty or a JSON array of names", e);
+        }
+    }
+
+    private Summary summary() {
+        DiskUsage disk = gate.disk();
+        return new Summary(
+                nodeId,
+                traffic.storedLately(),
+                traffic.readLately(),
+                disk == null ? null : disk.usedBytes(),
+                disk == null ? null : disk.usableBytes(),
+                group.isLeader() ? totals() : null);
+    }
+
+    private Totals totals() {
+        Census.Count count = census.count();
+        return new Totals(
+                count.topics().stream()
+                        .map(TopicRow::name)
+                        .filter(census::isOfUsers)
+                        .count(),
+                count.groups().size(),
+                sum(count.groups(), Sort.LAG),
+                sum(count.groups(), Sort.DEAD_LETTERS),
+                waiting.timedCount(),
+                waiting.transactionCount());
+    }
+
+    private static long sum(List<GroupRow> groups, Sort figure) {
+        return groups.stream().mapToLong(row -> (long) row.figure(figure)).sum();
+    }
+
+    private Configuration configuration() {
+        return new Configuration(
+                nodeId,
+                settings.get().stream()
+                        .map(setting -> new Configured(
+                                setting.key(),
+                                setting.meaning(),
+                                setting.defaultValue(),
+                                setting.isPerNode(),
+                                setting.value(),
+                                setting.source().name().toLowerCase(Locale.ROOT)))
+                        .toList());
+    }
+}

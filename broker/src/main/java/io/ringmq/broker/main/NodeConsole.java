@@ -1,0 +1,89 @@
+package io.ringmq.broker.main;
+
+import io.ringmq.broker.access.NodeAccess;
+import io.ringmq.broker.admin.AdminAccess;
+import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.broker.config.NodeSettings;
+import io.ringmq.broker.config.RingEndpoint;
+import io.ringmq.console.api.Accounts;
+import io.ringmq.console.api.ConsoleServer;
+import io.ringmq.console.cluster.Cluster;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.transport.RemotingClient;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the console of this node. */
+final class NodeConsole {
+    private static final String RESTART_FILE = "rolling-restart.json";
+
+    private NodeConsole() {}
+
+    static ConsoleServer open(
+            BrokerConfig config, RemotingClient remoting, @Nullable AdminAccess admin, NodeAccess access) {
+        NodeSettings node = config.node();
+        Cluster.Home home = new Cluster.Home(
+                node.clusterName(),
+                node.nodeId(),
+                node.nameservers(),
+                node.bootstrap().members().stream()
+                        .collect(Collectors.toMap(
+                                member -> member.host() + ":" + member.port(), member -> member.nodeId())),
+                node.rings().stream()
+                        .collect(Collectors.toMap(
+                                RingEndpoint::name,
+                                ring -> RingSettingsOf.identity(config, ring).clientAddress())),
+                admin == null ? null : admin.key());
+        Cluster.Time time = new Cluster.Time(Clock.systemUTC(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        SecureRandom random = new SecureRandom();
+        return new ConsoleServer(
+                new Cluster(home, remoting::invoke, time, random),
+                new Users(access),
+                node.dataDir().resolve(RESTART_FILE),
+                random);
+    }
+
+    private record Users(NodeAccess access) implements Accounts {
+        @Override
+        public boolean enforced() {
+            return access.enforced();
+        }
+
+        @Override
+        public Accounts.@Nullable Account login(String user, String secret, InetAddress from) {
+            NodeAccess.Login login = access.login(user, secret, from);
+            return login == null ? null : new LoggedIn(access, login);
+        }
+    }
+
+    private record LoggedIn(NodeAccess access, NodeAccess.Login login) implements Accounts.Account {
+        @Override
+        public boolean isValid() {
+            return access.isValid(login);
+        }
+
+        @Override
+        public boolean mayChange() {
+            return access.mayChange(login);
+        }
+
+        @Override
+        public boolean mayOperate() {
+            return access.isSuper(login);
+        }
+
+        @Override
+        public Command onBehalf(Command request) {
+            return access.onBehalfOf(login, request);
+        }
+
+        @Override
+        public void audit(String action, String subject, String outcome) {
+            access.audit(login, action, subject, outcome);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.ringmq.broker.input;
+
+import io.ringmq.console.inspect.Json;
+import io.ringmq.console.inspect.Queries.BrowseQuery;
+import io.ringmq.console.inspect.Queries.DeadLetterQuery;
+import io.ringmq.console.inspect.Queries.GroupQuery;
+import io.ringmq.console.inspect.Queries.ListQuery;
+import io.ringmq.console.inspect.Queries.MessageQuery;
+import io.ringmq.console.inspect.Queries.QueueQuery;
+import io.ringmq.console.inspect.Queries.ResetQuery;
+import io.ringmq.console.inspect.Queries.Sort;
+import io.ringmq.console.inspect.Queries.TopicQuery;
+import io.ringmq.console.inspect.Queries.WaitingQuery;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.List;
+import java.util.Map;
+
+/** The rows of the console's requests. */
+final class ConsoleRows {
+    private static final String TOPIC = BadInputRows.TOPIC;
+    private static final int INVALID = ResponseCode.INVALID_PARAMETER;
+
+    private ConsoleRows() {}
+
+    static List<BadInputRow> all() {
+        ListQuery list = new ListQuery("", false, "", false, Sort.LAG, true, 5, true);
+        GroupQuery group = new GroupQuery("nobody", 0, 5);
+        return List.of(
+                new BadInputRow(RequestCode.INSPECT_REPLICA),
+                new BadInputRow(RequestCode.INSPECT_SETTINGS),
+                limited(RequestCode.LIST_TOPICS, list).wrong("sort", "colour", INVALID, "sort"),
+                limited(RequestCode.LIST_GROUPS, list).wrongBody("{}", INVALID, "names"),
+                limited(RequestCode.INSPECT_TOPIC, new TopicQuery(TOPIC, 0, 5))
+                        .wrong("topic", "none", ResponseCode.TOPIC_NOT_EXIST, "none"),
+                limited(RequestCode.INSPECT_GROUP, group).refused(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "nobody"),
+                limited(RequestCode.LIST_CLIENTS, group),
+                row(RequestCode.PREVIEW_RESET, new ResetQuery("TOOLS_CONSUMER", TOPIC, 0))
+                        .numbers("timeMs"),
+                limited(RequestCode.BROWSE_TOPIC, new BrowseQuery(TOPIC, -1, 0, Long.MAX_VALUE, false, 5, 9)),
+                limited(RequestCode.BROWSE_QUEUE, new QueueQuery(TOPIC, 0, 0, 5))
+                        .wrong("queueId", "77", ResponseCode.QUERY_NOT_FOUND, "77"),
+                row(RequestCode.LOCATE_MESSAGE, new MessageQuery(TOPIC, 3, 9))
+                        .refused(ResponseCode.QUERY_NOT_FOUND, "3"),
+                limited(RequestCode.LIST_TIMERS, new WaitingQuery(5)),
+                limited(RequestCode.LIST_TRANSACTIONS, new WaitingQuery(5)),
+                row(RequestCode.RESEND_DEAD_LETTER, new DeadLetterQuery("g", 3))
+                        .refused(ResponseCode.QUERY_NOT_FOUND, "3"));
+    }
+
+    private static BadInputRow limited(int code, Record query) {
+        return row(code, query).numbers("limit").wrong("limit", "1000000", INVALID, "limit is 1000000");
+    }
+
+    private static BadInputRow row(int code, Record query) {
+        Map<String, String> fields = Json.fields(query);
+        return new BadInputRow(code, fields).required(fields.keySet().toArray(String[]::new));
+    }
+}

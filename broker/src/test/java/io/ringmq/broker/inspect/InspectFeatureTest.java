@@ -1,0 +1,200 @@
+package io.ringmq.broker.inspect;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.console.inspect.Queries.BrowseQuery;
+import io.ringmq.console.inspect.Queries.DeadLetterQuery;
+import io.ringmq.console.inspect.Queries.GroupQuery;
+import io.ringmq.console.inspect.Queries.MessageQuery;
+import io.ringmq.console.inspect.Queries.ResetQuery;
+import io.ringmq.console.inspect.Queries.WaitingQuery;
+import io.ringmq.console.inspect.Reports.Backlog;
+import io.ringmq.console.inspect.Reports.Detail;
+import io.ringmq.console.inspect.Reports.Found;
+import io.ringmq.console.inspect.Reports.Logged;
+import io.ringmq.console.inspect.Reports.Move;
+import io.ringmq.console.inspect.Reports.Moves;
+import io.ringmq.console.inspect.Reports.QueueLag;
+import io.ringmq.console.inspect.Row.GroupRow;
+import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class InspectFeatureTest {
+    private final TestRing ring = new TestRing();
+
+    @BeforeEach
+    void createTopic() {
+        ring.createTopic("t", 3);
+    }
+
+    @AfterEach
+    void close() {
+        ring.close();
+    }
+
+    private void send(int queue, String body) {
+        ring.handle(Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", queue, ""))
+                        .withBody(body.getBytes(StandardCharsets.UTF_8)))
+                .answer(ResponseCode.SUCCESS);
+    }
+
+    private void commit(long offset) {
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("g", "t", 0, offset))));
+    }
+
+    private <T> T ask(int code, Record query, Class<T> type, Class<?>... parameters) {
+        return Json.decode(
+                ring.handle(Json.request(code, query))
+                        .answer(ResponseCode.SUCCESS)
+                        .body(),
+                type,
+                parameters);
+    }
+
+    private Detail<?, ?> group() {
+        return ask(RequestCode.INSPECT_GROUP, new GroupQuery("g", 0, 1), Detail.class, GroupRow.class, QueueLag.class);
+    }
+
+    private Found browse(String topic, long after, boolean newest, int limit) {
+        return ask(
+                RequestCode.BROWSE_TOPIC,
+                new BrowseQuery(topic, after, 0, Long.MAX_VALUE, newest, limit, 20),
+                Found.class);
+    }
+
+    private static List<String> texts(Found found) {
+        return found.messages().stream().map(message -> message.body().text()).toList();
+    }
+
+    @Test
+    void lagIsCountedInMessagesAndByTheOldestOfThem() {
+        for (int queue : new int[] {0, 0, 1, 0}) {
+            send(queue, "m");
+            ring.timer.advance(1_000);
+        }
+        commit(1);
+        assertEquals(new GroupRow("g", 1L, 0L, 0.0, 3L, 3_000L, 0L), group().row());
+        assertEquals(List.of(new QueueLag("ring-0", "t", 0, 0, 3, 1L, 2, 3_000L, false)), group().queues());
+        assertEquals(
+                new Move("ring-0", 0, 1L, 0, 1, 0),
+                ask(RequestCode.PREVIEW_RESET, new ResetQuery("g", "t", 0), Moves.class)
+                        .queues()
+                        .get(0));
+        assertEquals(
+                new Move("ring-0", 0, 1L, 3, 0, 2),
+                ask(RequestCode.PREVIEW_RESET, new ResetQuery("g", "t", -1), Moves.class)
+                        .queues()
+                        .get(0));
+    }
+
+    @Test
+    void whatRetentionHasDeletedIsNoLag() {
+        IntStream.range(0, 40).forEach(i -> send(0, "x".repeat(60_000)));
+        commit(1);
+        ring.deleteSegments();
+        QueueLag queue = (QueueLag) group().queues().get(0);
+        assertTrue(queue.expired());
+        assertEquals(browse("t", -1, false, 200).messages().size(), queue.lag());
+    }
+
+    @Test
+    void pagesOfMessagesOfOneMillisecondNeitherRepeatNorSkip() {
+        Random random = new Random(1);
+        List<String> sent = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
+        sent.forEach(body -> send(random.nextInt(3), body));
+        Found page = browse("t", -1, false, 7);
+        List<String> seen = new ArrayList<>(texts(page));
+        while (page.more()) {
+            page = browse("t", page.messages().get(6).position(), false, 7);
+            seen.addAll(texts(page));
+        }
+        assertEquals(sent, seen);
+
+        Found tail = browse("t", -1, true, 2);
+        assertEquals(List.of("58", "59"), texts(tail));
+        send(2, "new");
+        assertEquals(List.of("new"), texts(browse("t", tail.end(), true, 2)));
+    }
+
+    @Test
+    void largeMessagesMakeShortPages() {
+        IntStream.range(0, 100).forEach(i -> send(0, "x".repeat(60_000)));
+        Found page = browse("t", -1, false, 200);
+        assertTrue(page.more());
+        assertEquals(MessageBrowser.MAX_BYTES / 60_000 + 1, page.messages().size());
+    }
+
+    @Test
+    void aPositionOpensNoOtherTopicThanTheOneNamed() {
+        send(0, "private");
+        long position = browse("t", -1, false, 1).messages().get(0).position();
+        assertEquals(
+                ring.view().appliedIndex(),
+                ask(RequestCode.LOCATE_MESSAGE, new MessageQuery("t", position, 9), Logged.class)
+                        .logIndex());
+        ring.handle(Json.request(RequestCode.LOCATE_MESSAGE, new MessageQuery("other", position, 9)))
+                .answer(ResponseCode.QUERY_NOT_FOUND);
+        ring.handle(Json.request(RequestCode.RESEND_DEAD_LETTER, new DeadLetterQuery("g", position)))
+                .answer(ResponseCode.QUERY_NOT_FOUND);
+    }
+
+    @Test
+    void timersAndDelayLevelsAreOneListAndLookingDelaysNothing() {
+        ring.send("t", "c", "UNIQ_KEY\1c\2TIMER_DELAY_SEC\00120\2").answer(ResponseCode.SUCCESS);
+        ring.send("t", "b", "UNIQ_KEY\1b\2DELAY\0013\2").answer(ResponseCode.SUCCESS);
+        ring.send("t", "a", "UNIQ_KEY\1a\2TIMER_DELAY_SEC\0015\2").answer(ResponseCode.SUCCESS);
+        Backlog first = ask(RequestCode.LIST_TIMERS, new WaitingQuery(2), Backlog.class);
+        assertEquals(
+                List.of("t/a", "t/b"),
+                first.items().stream()
+                        .map(item -> item.topic() + "/" + item.id())
+                        .toList());
+        assertEquals(3, first.total());
+        ring.timer.advance(30_000);
+        assertEquals(3, ring.messages("t").size());
+        assertEquals(new Backlog(List.of(), 0), ask(RequestCode.LIST_TIMERS, new WaitingQuery(2), Backlog.class));
+    }
+
+    @Test
+    void aGroupThatPopsGetsItsDeadLetterAgain() {
+        send(0, "poison");
+        for (int attempt = 0; attempt <= GroupConfig.DEFAULT_MAX_RETRIES; attempt++) {
+            assertEquals(1, pop().size());
+            ring.timer.advance(20_000);
+        }
+        long position = browse("%DLQ%g", -1, false, 1).messages().get(0).position();
+        ring.handle(Json.request(RequestCode.RESEND_DEAD_LETTER, new DeadLetterQuery("g", position)))
+                .answer(ResponseCode.SUCCESS);
+        assertEquals(
+                List.of("poison 0"),
+                pop().stream()
+                        .map(message -> TestRing.text(message) + " " + message.reconsumeTimes())
+                        .toList());
+        assertEquals(1, ring.messages("t").size());
+    }
+
+    private List<WireMessage> pop() {
+        return TestRing.messages(ring.handle(
+                        RequestCode.POP_MESSAGE,
+                        new PopMessageHeader(
+                                "g", "t", -1, 8, 10_000, 0, ring.timer.millis(), 0, null, null, false, null))
+                .answer(ResponseCode.SUCCESS));
+    }
+}

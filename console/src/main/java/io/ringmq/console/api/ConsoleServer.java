@@ -1,0 +1,256 @@
+package io.ringmq.console.api;
+
+import io.ringmq.admin.cluster.AdminException;
+import io.ringmq.console.api.Accounts.Account;
+import io.ringmq.console.cluster.ApiException;
+import io.ringmq.console.cluster.Cluster;
+import io.ringmq.console.cluster.Inquiry;
+import io.ringmq.console.cluster.Phrase;
+import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.http.HttpHandler;
+import io.ringmq.http.HttpRequest;
+import io.ringmq.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the console: checks origin, session and rights of a request, and answers it on a worker. Thread-safe. */
+public final class ConsoleServer implements HttpHandler, AutoCloseable {
+    private static final String PREFIX = "/api/v1/";
+    private static final int WORKERS = 8;
+
+    /** Requests beyond this many that wait, or that have waited this long, are answered "busy". */
+    private static final int MAX_WAITING = 64;
+
+    private static final long MAX_WAIT_MS = 5_000;
+    private static final String CONTENT_POLICY =
+            "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
+
+    private final Cluster cluster;
+    private final Sessions sessions;
+    private final Restarts restarts;
+    private final StaticPages pages = new StaticPages("/io/ringmq/console/web/");
+    private final Map<String, Map<String, Route>> routes = new HashMap<>();
+    private final ThreadPoolExecutor workers;
+
+    private enum Right {
+        READ,
+        CHANGE,
+        OPERATE
+    }
+
+    /** Returns the data of the answer, or an {@link HttpResponse} that is a file. */
+    private interface Endpoint {
+        @Nullable
+        Object answer(Inquiry inquiry, Parameters given);
+    }
+
+    private record Route(Right right, Endpoint endpoint, List<String> parameters) {}
+
+    private record Answer(@Nullable Object data, long at, List<Text> missing) {}
+
+    /**
+     * Also goes on with a rolling restart that has restarted this node.
+     *
+     * @param restartFile where a rolling restart outlives this process
+     * @param secureRandom makes the tokens of sessions
+     */
+    public ConsoleServer(Cluster cluster, Accounts accounts, Path restartFile, RandomGenerator secureRandom) {
+        this.cluster = cluster;
+        sessions = new Sessions(cluster, accounts, secureRandom);
+        restarts = new Restarts(cluster, restartFile);
+        workers = new ThreadPoolExecutor(
+                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
+                    Thread thread = new Thread(task, "console");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        workers.allowCoreThreadTimeOut(true);
+        routeQuestions();
+        routeActions();
+        restarts.resume();
+    }
+
+    private void routeQuestions() {
+        Overviews overviews = new Overviews(cluster);
+        get("overview", (inquiry, given) -> overviews.overview(inquiry));
+        get("rings", (inquiry, given) -> new RingReport(inquiry.replicas(RingReport.MAX_AGE_MS)).rings());
+        get("topics", Catalog::topics, "search", "sort", "order", "offset", "limit", "format", "system");
+        get("groups", Catalog::groups, "search", "sort", "order", "offset", "limit", "format", "topic", "deadLetters");
+        get("topic", Catalog::topic, "name", "offset", "limit");
+        get("group", Catalog::group, "name", "offset", "limit");
+        get("group/clients", Catalog::clients, "name", "offset", "limit");
+        get("group/threads", Catalog::threads, "name", "client");
+        get("messages/by-id", Messages::byId, "id", "topic", "limit");
+        get("messages/by-key", Messages::byKey, "topic", "key", "from", "to", "limit");
+        get("messages/by-time", Messages::byTime, "topic", "from", "to", "cursor", "limit");
+        get("messages/by-position", Messages::byPosition, "topic", "ring", "queue", "offset", "cursor", "limit");
+        get("messages/tail", Messages::tail, "topic", "cursor", "limit");
+        get("message", Messages::locate, "topic", "ring", "position");
+        get("dead-letters", DeadLetters::list, "group", "from", "to", "cursor", "limit");
+        get("dead-letters/export", DeadLetters::export, "group", "from", "to", "cursor", "format");
+        get("timers", Messages::timers, "offset", "limit");
+        get("transactions", Messages::transactions, "offset", "limit");
+        get("settings", SettingsReport::of, "ring");
+    }
+
+    private void routeActions() {
+        RingActions rings = new RingActions(cluster, restarts);
+        route("POST", "actions/reset-offsets", Right.CHANGE, Catalog::reset, "group", "topic", "to", "time", "dryRun");
+        route("POST", "actions/resend", Right.CHANGE, DeadLetters::resend, "group", "messages");
+        route("POST", "actions/transfer-leader", Right.OPERATE, rings::transfer, "ring", "to", "dryRun");
+        route("POST", "actions/maintenance", Right.OPERATE, rings::maintenance, "node", "on", "dryRun");
+        route("POST", "actions/rolling-restart", Right.OPERATE, rings::restart, "nodes", "settleSeconds", "dryRun");
+        route("DELETE", "actions/rolling-restart", Right.OPERATE, (inquiry, given) -> restarts.cancel());
+        get("actions/rolling-restart", (inquiry, given) -> restarts.progress());
+    }
+
+    private void get(String path, Endpoint endpoint, String... parameters) {
+        route("GET", path, Right.READ, endpoint, parameters);
+    }
+
+    private void route(String method, String path, Right right, Endpoint endpoint, String... parameters) {
+        routes.computeIfAbsent(PREFIX + path, any -> new TreeMap<>())
+                .put(method, new Route(right, endpoint, List.of(parameters)));
+    }
+
+    @Override
+    public CompletableFuture<HttpResponse> handle(HttpRequest request) {
+        long cameMs = cluster.uptimeMs();
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> secured(cluster.uptimeMs() - cameMs > MAX_WAIT_MS ? busy() : respond(request)), workers);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(secured(busy()));
+        }
+    }
+
+    private static HttpResponse secured(HttpResponse response) {
+        return response.withHeader("Content-Security-Policy", CONTENT_POLICY)
+                .withHeader("Cross-Origin-Resource-Policy", "same-origin")
+                .withHeader("Referrer-Policy", "same-origin");
+    }
+
+    private HttpResponse respond(HttpRequest request) {
+        try {
+            if (!request.path().startsWith("/api/")) {
+                return pages.serve(request);
+            }
+            requireSameOrigin(request);
+            return request.path().equals(PREFIX + "session") ? session(request) : api(request);
+        } catch (ApiException e) {
+            return failure(e.status(), e.text());
+        } catch (AdminException e) {
+            ApiException told =
+                    e.isTemporary() ? ApiException.unavailable(e.getMessage()) : ApiException.refused(e.getMessage());
+            return failure(told.status(), told.text());
+        } catch (RuntimeException e) {
+            LOG.error("the console could not answer {} {}", request.method(), request.path(), e);
+            return failure(500, Phrase.INTERNAL.with());
+        }
+    }
+
+    /** Browsers send Sec-Fetch-Site to secure origins only, and Origin with everything that may change something. */
+    private static void requireSameOrigin(HttpRequest request) {
+        String site = request.header("Sec-Fetch-Site");
+        String origin = request.header("Origin");
+        boolean same = site != null
+                ? site.equals("same-origin") || site.equals("none")
+                : origin == null || origin.replaceFirst("^https?://", "").equalsIgnoreCase(request.header("Host"));
+        if (!same) {
+            throw new ApiException(403, Phrase.CROSS_ORIGIN.with());
+        }
+    }
+
+    private HttpResponse session(HttpRequest request) {
+        return switch (request.method()) {
+            case "GET" -> answer(sessions.describe(request), List.of());
+            case "POST" ->
+                withCookie(sessions.login(request, Parameters.of(request, List.of("user", "secret", "adminKey"))));
+            case "DELETE" -> withCookie(sessions.logout(request));
+            default -> badMethod("DELETE, GET, POST");
+        };
+    }
+
+    private HttpResponse withCookie(Sessions.Changed changed) {
+        return answer(changed.session(), List.of()).withHeader("Set-Cookie", changed.cookie());
+    }
+
+    private HttpResponse api(HttpRequest request) {
+        Map<String, Route> methods = routes.get(request.path());
+        if (methods == null) {
+            throw ApiException.notFound("page", request.path());
+        }
+        Route route = methods.get(request.method());
+        if (route == null) {
+            return badMethod(String.join(", ", methods.keySet()));
+        }
+        Account account = sessions.account(request);
+        if (account == null) {
+            throw new ApiException(401, Phrase.LOGIN_REQUIRED.with());
+        }
+        Parameters given = Parameters.of(request, route.parameters());
+        return route.right() == Right.READ || given.flag("dryRun")
+                ? call(route, account, given)
+                : audited(request, route, account, given);
+    }
+
+    private HttpResponse audited(HttpRequest request, Route route, Account account, Parameters given) {
+        String action = request.method() + " " + request.path();
+        try {
+            HttpResponse response = call(route, account, given);
+            account.audit(action, given.toString(), "accepted");
+            return response;
+        } catch (RuntimeException e) {
+            account.audit(action, given.toString(), "failed: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    private HttpResponse call(Route route, Account account, Parameters given) {
+        if (route.right() == Right.CHANGE && !account.mayChange()) {
+            throw ApiException.forbidden("this session may only look");
+        }
+        if (route.right() == Right.OPERATE && !account.mayOperate()) {
+            throw ApiException.forbidden("it takes a super user, or the admin key where there are no users");
+        }
+        Inquiry inquiry = new Inquiry(cluster, account::onBehalf);
+        Object data = route.endpoint().answer(inquiry, given);
+        return data instanceof HttpResponse file ? file : answer(data, inquiry.missing());
+    }
+
+    private HttpResponse answer(@Nullable Object data, List<Text> missing) {
+        return HttpResponse.json(200, Json.encode(new Answer(data, cluster.nowMs(), missing)));
+    }
+
+    private static HttpResponse badMethod(String allowed) {
+        return failure(405, Phrase.BAD_METHOD.with(allowed)).withHeader("Allow", allowed);
+    }
+
+    private static HttpResponse busy() {
+        return failure(503, Phrase.BUSY.with());
+    }
+
+    private static HttpResponse failure(int status, Text error) {
+        return HttpResponse.json(status, Json.encode(Map.of("error", error)));
+    }
+
+    @Override
+    public void close() {
+        workers.shutdownNow();
+        restarts.close();
+    }
+}

@@ -1,0 +1,146 @@
+package io.ringmq.console.api;
+
+import io.ringmq.console.cluster.ApiException;
+import io.ringmq.console.cluster.Phrase;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.console.inspect.Queries;
+import io.ringmq.http.HttpRequest;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/** The parameters of a request, from its query or its JSON body. Every method throws an error that names the parameter. */
+final class Parameters {
+    private static final int MAX_TEXT = 4_096;
+
+    private final Map<?, ?> values;
+
+    private Parameters(Map<?, ?> values, List<String> known) {
+        this.values = values;
+        for (Object name : values.keySet()) {
+            if (!known.contains(String.valueOf(name))) {
+                throw ApiException.badParameter(String.valueOf(name), "is unknown; known are " + known);
+            }
+        }
+    }
+
+    static Parameters of(HttpRequest request, List<String> known) {
+        if (!request.method().equals("POST")) {
+            return new Parameters(request.query(), known);
+        }
+        // Forms cannot send this type, and scripts of other origins only after a preflight, which is never granted.
+        if (!String.valueOf(request.header("Content-Type")).matches("(?i)application/json\\s*(;.*)?")) {
+            throw new ApiException(415, Phrase.NOT_JSON.with());
+        }
+        if (!request.query().isEmpty()) {
+            throw ApiException.badParameter(request.query().keySet().iterator().next(), "belongs into the body");
+        }
+        try {
+            return new Parameters(
+                    Json.decode(ByteBuffer.wrap(request.body()), Map.class, String.class, Object.class), known);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.badParameter("body", "must be a JSON object");
+        }
+    }
+
+    boolean has(String name) {
+        return values.get(name) != null && !"".equals(values.get(name));
+    }
+
+    /** Any text, which no error repeats. */
+    String secret(String name) {
+        Object value = values.get(name);
+        if (value == null || !has(name)) {
+            throw ApiException.badParameter(name, "is missing");
+        }
+        if (value instanceof Map || value instanceof List || value.toString().length() > MAX_TEXT) {
+            throw ApiException.badParameter(name, "must be one value of at most " + MAX_TEXT + " characters");
+        }
+        return value.toString();
+    }
+
+    String text(String name) {
+        String text = secret(name);
+        if (text.chars().anyMatch(Character::isISOControl)) {
+            throw ApiException.badParameter(name, "has a control character");
+        }
+        return text;
+    }
+
+    String text(String name, String byDefault) {
+        return has(name) ? text(name) : byDefault;
+    }
+
+    long number(String name, long min, long max) {
+        String text = text(name);
+        if (text.matches("-?\\d{1,19}") && new BigInteger(text).bitLength() < Long.SIZE) {
+            long number = Long.parseLong(text);
+            if (number >= min && number <= max) {
+                return number;
+            }
+        }
+        throw ApiException.badParameter(name, "must be a whole number from " + min + " to " + max);
+    }
+
+    int integer(String name, int min, int max, int byDefault) {
+        return has(name) ? (int) number(name, min, max) : byDefault;
+    }
+
+    long time(String name, long byDefault) {
+        return has(name) ? number(name, 0, Long.MAX_VALUE) : byDefault;
+    }
+
+    int limit() {
+        return integer("limit", 1, Queries.MAX_ITEMS, 50);
+    }
+
+    /** One of some words, by default the first. */
+    String choice(String name, String... words) {
+        return has(name) ? oneOf(name, words) : words[0];
+    }
+
+    String oneOf(String name, String... words) {
+        String word = text(name);
+        if (!List.of(words).contains(word)) {
+            throw ApiException.badParameter(name, "must be one of " + List.of(words));
+        }
+        return word;
+    }
+
+    boolean flag(String name) {
+        return choice(name, "false", "true").equals("true");
+    }
+
+    List<String> texts(String name) {
+        return list(name).stream()
+                .map(item -> new Parameters(Collections.singletonMap(name, item), List.of(name)).text(name))
+                .toList();
+    }
+
+    List<Parameters> objects(String name, String... known) {
+        return list(name).stream()
+                .map(item -> {
+                    if (item instanceof Map<?, ?> object) {
+                        return new Parameters(object, List.of(known));
+                    }
+                    throw ApiException.badParameter(name, "must hold objects with " + List.of(known));
+                })
+                .toList();
+    }
+
+    private List<?> list(String name) {
+        if (values.get(name) instanceof List<?> list && !list.isEmpty() && list.size() <= Queries.MAX_ITEMS) {
+            return list;
+        }
+        throw ApiException.badParameter(name, "must be an array of 1 to " + Queries.MAX_ITEMS + " items");
+    }
+
+    /** As JSON, for the audit log. */
+    @Override
+    public String toString() {
+        return new String(Json.encode(values), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,46 @@
+package io.ringmq.console.cluster;
+
+import io.ringmq.console.cluster.Phrase.Text;
+import org.jspecify.annotations.Nullable;
+
+/** Ends a request with an HTTP status and a text. */
+public final class ApiException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+    private final transient Text text;
+
+    public ApiException(int status, Text text) {
+        super(text.text());
+        this.status = status;
+        this.text = text;
+    }
+
+    public static ApiException badParameter(String name, String detail) {
+        return new ApiException(400, Phrase.BAD_PARAMETER.with(name, detail));
+    }
+
+    public static ApiException forbidden(@Nullable String detail) {
+        return new ApiException(403, Phrase.FORBIDDEN.with(detail));
+    }
+
+    public static ApiException notFound(String kind, String name) {
+        return new ApiException(404, Phrase.NOT_FOUND.with(kind, name));
+    }
+
+    public static ApiException refused(@Nullable String detail) {
+        return new ApiException(409, Phrase.REFUSED.with(detail));
+    }
+
+    public static ApiException unavailable(@Nullable String detail) {
+        return new ApiException(503, Phrase.UNAVAILABLE.with(detail));
+    }
+
+    public int status() {
+        return status;
+    }
+
+    public Text text() {
+        return text;
+    }
+}

@@ -1,0 +1,40 @@
+package io.ringmq.console.cluster;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What came of a request to a node.
+ *
+ * @param code of the response; SERVICE_NOT_AVAILABLE also if there was none
+ * @param remark why it failed
+ */
+public record Reply(int code, String remark, ByteBuffer body) {
+    static Reply none(String why) {
+        return new Reply(ResponseCode.SERVICE_NOT_AVAILABLE, why, Command.EMPTY_BODY);
+    }
+
+    static Reply of(@Nullable Command answer, @Nullable Throwable failure) {
+        if (answer != null) {
+            return new Reply(
+                    answer.code(), Objects.requireNonNullElse(answer.remark(), "code " + answer.code()), answer.body());
+        }
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return none(cause == null || cause.getMessage() == null ? "no answer in time" : cause.getMessage());
+    }
+
+    public boolean succeeded() {
+        return code == ResponseCode.SUCCESS;
+    }
+
+    /** Whether the ring has answered that it has no such thing. */
+    public boolean foundNothing() {
+        return code == ResponseCode.TOPIC_NOT_EXIST
+                || code == ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST
+                || code == ResponseCode.QUERY_NOT_FOUND;
+    }
+}

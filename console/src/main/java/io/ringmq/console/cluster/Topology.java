@@ -1,0 +1,92 @@
+package io.ringmq.console.cluster;
+
+import io.ringmq.admin.cluster.Ring;
+import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.remoting.body.ReplicaStatusBody;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One look at the cluster.
+ *
+ * @param rings in the order of their names
+ * @param voters Raft addresses by ring; the last that were known if no replica tells them
+ * @param leaders client addresses by ring, of those that have one
+ * @param identities by Raft address and by client address, also of nodes that do not answer now
+ * @param nameserverProblem why no nameserver told the rings, which are then those that were known before; else null
+ */
+public record Topology(
+        List<Ring> rings,
+        Map<String, List<String>> voters,
+        Map<String, String> leaders,
+        Map<String, Identity> identities,
+        @Nullable String nameserverProblem) {
+    /** Who a node is. */
+    public record Identity(String id, @Nullable String zone) {}
+
+    /** The node at a Raft address or a client address; named by the address if it never answered. */
+    public Identity at(String address) {
+        return identities.getOrDefault(address, new Identity(address, null));
+    }
+
+    public Ring ring(String name) {
+        return rings.stream()
+                .filter(ring -> ring.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ApiException.notFound("ring", name));
+    }
+
+    public List<String> votersOf(Ring ring) {
+        return voters.getOrDefault(ring.name(), List.of());
+    }
+
+    /** Raft addresses of the voters and learners of a ring, in the order of their node ids. */
+    public List<String> membersOf(Ring ring) {
+        Set<String> members = new HashSet<>(votersOf(ring));
+        if (ring.leader().isPresent()) {
+            ring.leadersView().peers().forEach(peer -> members.add(peer.address()));
+        }
+        return members.stream()
+                .sorted(Comparator.comparing(address -> at(address).id()))
+                .toList();
+    }
+
+    /** Raft addresses of the members of all rings, in the order of their node ids. */
+    public List<String> members() {
+        return rings.stream()
+                .flatMap(ring -> membersOf(ring).stream())
+                .distinct()
+                .sorted(Comparator.comparing(address -> at(address).id()))
+                .toList();
+    }
+
+    /** What a member says of itself in a ring; empty if it does not answer. */
+    public static Optional<ReplicaStatusBody> status(Ring ring, String raftAddress) {
+        return ring.statuses()
+                .filter(status -> status.raft().self().equals(raftAddress))
+                .findFirst();
+    }
+
+    /** A text for each node whose status is missing. */
+    public List<Text> silentNodes() {
+        Map<String, String> problems = new TreeMap<>();
+        for (Ring ring : rings) {
+            ring.replicas().stream()
+                    .filter(replica -> replica.status() == null)
+                    .forEach(replica ->
+                            problems.putIfAbsent(at(replica.address()).id(), String.valueOf(replica.problem())));
+            membersOf(ring).stream()
+                    .filter(member -> status(ring, member).isEmpty())
+                    .forEach(member -> problems.putIfAbsent(at(member).id(), "it is down or out of reach"));
+        }
+        return problems.entrySet().stream()
+                .map(problem -> Phrase.NODE_SILENT.with(problem.getKey(), problem.getValue()))
+                .toList();
+    }
+}

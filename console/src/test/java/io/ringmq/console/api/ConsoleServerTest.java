@@ -1,0 +1,307 @@
+package io.ringmq.console.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringmq.console.cluster.Cluster;
+import io.ringmq.console.inspect.Json;
+import io.ringmq.http.HttpRequest;
+import io.ringmq.http.HttpResponse;
+import io.ringmq.remoting.admin.AdminKey;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ConnectionFailedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The door of the console, in front of a cluster of which nothing answers. */
+class ConsoleServerTest {
+    private static final String KEY = "0123456789abcdef0123456789abcdef";
+    private static final String STRANGE_HOST = "rebound.example:5557";
+
+    private final AtomicLong uptimeMs = new AtomicLong();
+    private final Map<String, String> headers =
+            new HashMap<>(Map.of("host", "localhost:5557", "content-type", "application/json"));
+    private final OneUser users = new OneUser();
+    private final ConsoleServer server;
+    private InetAddress from = InetAddress.getLoopbackAddress();
+    private volatile CompletableFuture<Command> answer =
+            CompletableFuture.failedFuture(new ConnectionFailedException("no network"));
+
+    private static final class OneUser implements Accounts, Accounts.Account {
+        final List<String> audited = new CopyOnWriteArrayList<>();
+        volatile boolean enforced;
+        volatile boolean valid = true;
+
+        @Override
+        public boolean enforced() {
+            return enforced;
+        }
+
+        @Override
+        public Accounts.@Nullable Account login(String user, String secret, InetAddress from) {
+            return secret.equals("right") ? this : null;
+        }
+
+        @Override
+        public boolean isValid() {
+            return valid;
+        }
+
+        @Override
+        public boolean mayChange() {
+            return true;
+        }
+
+        @Override
+        public boolean mayOperate() {
+            return false;
+        }
+
+        @Override
+        public Command onBehalf(Command request) {
+            return request;
+        }
+
+        @Override
+        public void audit(String action, String subject, String outcome) {
+            audited.add(action + " " + subject + " " + outcome);
+        }
+    }
+
+    ConsoleServerTest(@TempDir Path directory) {
+        Cluster.Home home = new Cluster.Home(
+                "c", "n0", List.of("ns:1"), Map.of("a:1", "n0"), Map.of("ring-0", "a:2"), AdminKey.of(KEY));
+        Cluster cluster = new Cluster(
+                home,
+                (address, request, timeoutMs) -> answer,
+                new Cluster.Time(Clock.systemUTC(), uptimeMs::get),
+                new Random(1));
+        server = new ConsoleServer(cluster, users, directory.resolve("restart"), new Random(2));
+    }
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    private HttpResponse send(String method, String target, String body) {
+        String[] parts = target.split("[?&]");
+        Map<String, String> query = Stream.of(parts)
+                .skip(1)
+                .map(pair -> pair.split("="))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return server.handle(new HttpRequest(
+                        method,
+                        target.startsWith("/") ? parts[0] : "/api/v1/" + parts[0],
+                        query,
+                        Map.copyOf(headers),
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        new InetSocketAddress(from, 1),
+                        true))
+                .join();
+    }
+
+    private HttpResponse get(String target) {
+        return send("GET", target, "");
+    }
+
+    private static JsonNode json(HttpResponse response) {
+        return Json.decode(ByteBuffer.wrap(response.body()), JsonNode.class);
+    }
+
+    private String login(String body) {
+        String cookie =
+                Objects.requireNonNull(send("POST", "session", body).headers().get("Set-Cookie"));
+        headers.put("cookie", "other=1; " + cookie.split(";")[0]);
+        return cookie;
+    }
+
+    private String loginWithKey() {
+        return login("{'adminKey':'" + KEY + "'}");
+    }
+
+    @Test
+    void onTheNodeItselfOneMayLookButNotChange() {
+        assertEquals(200, get("rings").status());
+        for (String action : List.of("reset-offsets", "resend", "transfer-leader", "maintenance", "rolling-restart")) {
+            assertEquals(403, send("POST", "actions/" + action, "{}").status(), action);
+        }
+        assertEquals(403, send("DELETE", "actions/rolling-restart", "").status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"host," + STRANGE_HOST, "host,localhost.example", "host,127.0.0.1.example", "x-forwarded-for,192.0.2.1"
+    })
+    void anotherNameOrAProxyNeedsALogin(String header, String value) {
+        headers.put(header, value);
+        assertEquals(401, get("rings").status());
+        assertTrue(loginWithKey().endsWith("; HttpOnly; SameSite=Strict; Secure"));
+        assertEquals(200, get("rings").status());
+        send("DELETE", "session", "");
+        assertEquals(401, get("rings").status());
+    }
+
+    @Test
+    void anotherMachineNeedsALoginAndHasFewAttempts() throws IOException {
+        from = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
+        assertEquals(401, get("rings").status());
+        for (int i = 0; i < Sessions.MAX_FAILURES; i++) {
+            assertEquals(401, send("POST", "session", "{'adminKey':'guess'}").status());
+        }
+        assertEquals(429, send("POST", "session", "{'adminKey':'" + KEY + "'}").status());
+        uptimeMs.addAndGet(60_000);
+        loginWithKey();
+        assertEquals(200, get("rings").status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "origin,http://localhost:8080,cross-origin",
+        "origin,null,cross-origin",
+        "sec-fetch-site,same-site,cross-origin",
+        "content-type,text/plain,not-json",
+        "origin,http://localhost:5557,bad-parameter"
+    })
+    void otherPagesCannotUseASession(String header, String value, String code) {
+        loginWithKey();
+        headers.put(header, value);
+        assertEquals(
+                code,
+                json(send("POST", "actions/maintenance", "{}"))
+                        .at("/error/code")
+                        .asText());
+    }
+
+    @Test
+    void sessionsEndWhenIdleOldOrTooMany() {
+        headers.put("host", STRANGE_HOST);
+        loginWithKey();
+        uptimeMs.addAndGet(Sessions.IDLE_MS);
+        assertEquals(401, get("rings").status());
+        loginWithKey();
+        for (long ageMs = 0; ageMs < Sessions.LIFETIME_MS; ageMs += Sessions.IDLE_MS / 2) {
+            assertEquals(200, get("rings").status());
+            uptimeMs.addAndGet(Sessions.IDLE_MS / 2);
+        }
+        assertEquals(401, get("rings").status());
+        String first = loginWithKey();
+        for (int i = 0; i < Sessions.MAX_SESSIONS_PER_USER; i++) {
+            headers.remove("cookie");
+            loginWithKey();
+        }
+        headers.put("cookie", first);
+        assertEquals(401, get("rings").status());
+    }
+
+    @Test
+    void withUsersOnlyAValidUserGetsIn() {
+        loginWithKey();
+        users.enforced = true;
+        assertEquals(401, get("rings").status());
+        assertEquals(
+                401, send("POST", "session", "{'user':'ada','secret':'wrong'}").status());
+        login("{'user':'ada','secret':'right'}");
+        assertEquals("ada", json(get("session")).at("/data/user").asText());
+        assertEquals(403, send("POST", "actions/maintenance", "{'node':'n0'}").status());
+        assertTrue(
+                users.audited.get(0).startsWith("POST /api/v1/actions/maintenance {\"node\":\"n0\"} failed"),
+                users.audited.toString());
+        users.valid = false;
+        assertEquals(401, get("rings").status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topics?limit=0,limit",
+        "topics?offset=9999999999999999999,offset",
+        "topics?sort=deadLetters,sort",
+        "groups?serach=x,serach",
+        "topic,name",
+        "messages/tail?topic=t&cursor=nonsense,cursor",
+        "messages/by-time?topic=t&from=2&to=1,to",
+        "message?topic=t&position=x,position"
+    })
+    void aBadParameterIsNamed(String target, String name) {
+        assertEquals(400, get(target).status());
+        assertEquals(name, json(get(target)).at("/error/args/name").asText());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "[]",
+                "{",
+                "{}{}",
+                "{'dryrun':true}",
+                "{'dryRun':1}",
+                "{'nodes':[]}",
+                "{'nodes':[null]}",
+                "{'dryRun':true,'dryRun':false}"
+            })
+    void aBadBodyRestartsNothing(String body) {
+        loginWithKey();
+        assertEquals(400, send("POST", "actions/rolling-restart", body).status());
+        assertTrue(json(get("actions/rolling-restart")).path("data").isNull());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"nothing", "/api/v2/rings", "/nothing.js", "/../api/Page.class", "/../web/index.html", "/<b>"})
+    void unknownPagesAreNotFound(String target) {
+        assertEquals(404, get(target).status());
+        assertTrue(String.valueOf(get(target).headers().get("Content-Security-Policy"))
+                .startsWith("default-src 'self'"));
+    }
+
+    @Test
+    @Timeout(30)
+    void whatHangsIsUnknownAndNeitherZeroNorAbsent() {
+        answer = new CompletableFuture<>();
+        JsonNode overview = json(get("overview"));
+        assertEquals(
+                List.of("nameserver-silent", "node-silent", "ring-silent"),
+                overview.path("missing").findValuesAsText("code"));
+        for (String figure : List.of(
+                "topics",
+                "groups",
+                "inPerSecond",
+                "outPerSecond",
+                "lag",
+                "deadLetters",
+                "timers",
+                "transactions",
+                "nodes")) {
+            assertTrue(overview.path("data").path(figure).isNull(), figure);
+        }
+        assertTrue(json(get("topics")).at("/data/total").isNull());
+        assertTrue(json(get("timers")).at("/data/total").isNull());
+        assertEquals(503, get("topic?name=t").status());
+        assertEquals(503, get("topics?format=csv").status());
+    }
+}
