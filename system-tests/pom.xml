@@ -17,6 +17,7 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-examples</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft-admin</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <!-- Started as processes, so not on the class path: named only to be built before. -->
     <dependency>

@@ -1,0 +1,106 @@
+package io.ringmq.systemtests;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringmq.bench.cluster.LocalCluster;
+import io.ringmq.bench.process.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/** A script's view of one node's HTTP API. Keeps its cookie. Bodies may have single quotes for double ones. */
+final class ApiClient {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .cookieHandler(new CookieManager())
+            .build();
+    private final String base;
+    private final Await await;
+
+    ApiClient(LocalCluster cluster, int node) {
+        base = "http://" + cluster.spec().httpAddress(node) + "/api/v1/";
+        await = cluster.await();
+    }
+
+    String text(String method, String target, String body) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(base + target))
+                .timeout(TIMEOUT)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+
+    JsonNode send(String method, String target, String body) {
+        try {
+            return JSON.readTree(text(method, target, body));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Asks until the whole answer is as wanted. */
+    JsonNode until(String method, String target, String body, Predicate<JsonNode> wanted) {
+        JsonNode[] last = {JSON.nullNode()};
+        boolean came = await.holds(TIMEOUT, () -> {
+            last[0] = send(method, target, body);
+            return wanted.test(last[0]);
+        });
+        assertTrue(came, () -> method + " " + target + " still answers " + last[0]);
+        return last[0];
+    }
+
+    /** The data, once it has this value at a JSON pointer. */
+    JsonNode until(String target, String pointer, Object value) {
+        return until(
+                        "GET",
+                        target,
+                        "",
+                        answer -> answer.at("/data" + pointer).asText().equals(value.toString()))
+                .path("data");
+    }
+
+    /** The data of an answer that lacks nothing; on a busy machine a node may be late. */
+    JsonNode get(String target) {
+        return until(
+                        "GET",
+                        target,
+                        "",
+                        answer -> answer.has("data") && answer.path("missing").isEmpty())
+                .path("data");
+    }
+
+    /** For requests that may be repeated. */
+    JsonNode post(String target, String body) {
+        return until(
+                        "POST",
+                        target,
+                        body,
+                        answer -> answer.has("data")
+                                && (!body.contains("dryRun")
+                                        || answer.path("missing").isEmpty()))
+                .path("data");
+    }
+
+    JsonNode error(String method, String target, String body, String code) {
+        return until(
+                        method,
+                        target,
+                        body,
+                        answer -> answer.at("/error/code").asText().equals(code))
+                .path("error");
+    }
+}
