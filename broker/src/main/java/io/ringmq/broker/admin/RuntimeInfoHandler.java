@@ -42,6 +42,9 @@ public final class RuntimeInfoHandler implements RequestHandler {
     /** Entries looked at for the first message of the log. */
     private static final int MAX_ENTRIES_SEARCHED = 64;
 
+    /** Between the body of an entry and the header of the next. */
+    private static final int MAX_PADDING_BYTES = 7;
+
     private static final long NO_MESSAGE = -1;
     private static final double PERCENT = 100;
 
@@ -148,7 +151,8 @@ public final class RuntimeInfoHandler implements RequestHandler {
                     return MessageLayout.storeTimestampMs(records.payload(), 0);
                 }
             }
-            frame = log.read(frame.index() + 1);
+            // By offset: entries that a snapshot covers are still on disk, but cannot be read by index.
+            frame = log.frameContaining(frame.bodyOffset() + frame.body().limit() + MAX_PADDING_BYTES);
         }
         return NO_MESSAGE;
     }

@@ -42,7 +42,11 @@ final class ReplicaMetrics {
         elections(samples);
         progress(samples, status.progress());
         followers(samples);
-        log(samples, status.progress(), nowMs);
+        log(samples.with("storage_type", "local").with("storage_medium", "disk"), status.progress(), nowMs);
+        samples.counter(
+                "ringmq_store_repairs_total",
+                "Damaged places that were repaired.",
+                group.log().repairs());
         snapshot(samples, nowMs);
         state(samples);
         latency(samples, "ringmq_raft_quorum_seconds", "From the departure of an entry to its commit.", stats.quorum());
@@ -109,7 +113,7 @@ final class ReplicaMetrics {
     private void log(Samples samples, RaftStatus.Progress progress, long nowMs) {
         CommitLog log = group.log();
         samples.gauge("rocketmq_storage_size_bytes", "Size of the log.", log.endOffset() - log.startOffset());
-        samples.counter("ringmq_store_repairs_total", "Damaged places that were repaired.", log.repairs());
+
         try {
             long unforced = RuntimeInfoHandler.bytesBehind(log, progress.forcedIndex());
             long unapplied = RuntimeInfoHandler.bytesBehind(log, progress.appliedIndex());

@@ -90,6 +90,7 @@ public final class RequestMetrics implements RemotingServer.Observer {
 
     private static void report(Samples samples, int request, int response, Histogram.Counts micros) {
         samples.with("protocol_type", "remoting")
+                .with("result", "success") // RocketMQ's word for any request that got an answer
                 .with("request_code", REQUESTS.getOrDefault(request, Integer.toString(request)))
                 .with("response_code", RESPONSES.getOrDefault(response, Integer.toString(response)))
                 .with("is_long_polling", Boolean.toString(LONG_POLLING.contains(request)))

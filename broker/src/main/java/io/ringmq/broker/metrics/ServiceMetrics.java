@@ -126,6 +126,8 @@ final class ServiceMetrics {
         long members = groups.stream()
                 .mapToLong(group -> ring.clients().consumers().members(group).size())
                 .sum();
-        samples.with("consumer_group", label).gauge("rocketmq_consumer_connections", "Connected consumers.", members);
+        samples.with("consumer_group", label)
+                .with("is_system", Boolean.toString(label.startsWith("CID_RMQ_SYS_")))
+                .gauge("rocketmq_consumer_connections", "Connected consumers.", members);
     }
 }
