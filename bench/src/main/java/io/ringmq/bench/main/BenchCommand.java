@@ -13,6 +13,7 @@ import io.ringmq.bench.raw.RawCommand;
 import io.ringmq.bench.recovery.CatalogBench;
 import io.ringmq.bench.recovery.FollowerDeadBench;
 import io.ringmq.bench.recovery.RestartBench;
+import io.ringmq.bench.recovery.ScrapeBench;
 import io.ringmq.bench.report.ReportCommand;
 import io.ringmq.bench.timer.TimerBench;
 import io.ringmq.bench.transaction.TransactionBench;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
             TimerBench.class,
             TransactionBench.class,
             CatalogBench.class,
+            ScrapeBench.class,
             RawCommand.class,
             MicroCommand.class,
             ReportCommand.class

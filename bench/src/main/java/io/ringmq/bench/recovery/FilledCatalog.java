@@ -9,6 +9,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -90,6 +91,29 @@ final class FilledCatalog implements AutoCloseable {
                                 topicName(queue / QUEUES_OF_A_TOPIC),
                                 queue % QUEUES_OF_A_TOPIC,
                                 0)));
+    }
+
+    /** One message to every queue, so that every group is behind everywhere. */
+    void sendMessages() {
+        sendEach(queues(), FilledCatalog::message);
+    }
+
+    private static Command message(int queue) {
+        SendMessageHeader header = new SendMessageHeader(
+                "catalog",
+                topicName(queue / QUEUES_OF_A_TOPIC),
+                "TBW102",
+                1,
+                queue % QUEUES_OF_A_TOPIC,
+                0,
+                0,
+                0,
+                "",
+                0,
+                false,
+                null,
+                false);
+        return Command.request(RequestCode.SEND_MESSAGE_V2, header).withBody(new byte[1]);
     }
 
     /** Whether the leader that the nameserver knows answers for the last topic. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads answers of peers' administrative interfaces, which are small. */
-final class Json {
+public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private Json() {}
@@ -21,7 +21,7 @@ final class Json {
      * @return values are String (also of numbers, booleans and null, as they are written), Map or List
      * @throws IOException if the text is no JSON object
      */
-    static Map<String, Object> object(String text) throws IOException {
+    public static Map<String, Object> object(String text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("no JSON object: " + text);
@@ -55,12 +55,12 @@ final class Json {
     }
 
     /** A member that is an object; empty if it is missing or something else. */
-    static Map<?, ?> member(Map<?, ?> object, String name) {
+    public static Map<?, ?> member(Map<?, ?> object, String name) {
         return object.get(name) instanceof Map<?, ?> member ? member : Map.of();
     }
 
     /** A member that is an array; empty if it is missing or something else. */
-    static List<?> elements(Map<?, ?> object, String name) {
+    public static List<?> elements(Map<?, ?> object, String name) {
         return object.get(name) instanceof List<?> elements ? elements : List.of();
     }
 }

@@ -25,12 +25,14 @@ public final class RingSystem implements BenchSystem {
     private static final int RING = 0;
 
     private final LocalCluster cluster;
+    private final Scraper scraper;
     private final Await await;
     private final boolean shared;
     private final String topicAttributes;
 
-    private RingSystem(LocalCluster cluster, Await await, boolean shared, String topicAttributes) {
+    private RingSystem(LocalCluster cluster, Scraper scraper, Await await, boolean shared, String topicAttributes) {
         this.cluster = cluster;
+        this.scraper = scraper;
         this.await = await;
         this.shared = shared;
         this.topicAttributes = topicAttributes;
@@ -42,7 +44,7 @@ public final class RingSystem implements BenchSystem {
      * @param attributes of its topics, such as {@code +deduplication=true}; empty for none
      */
     public RingSystem shared(String attributes) {
-        return new RingSystem(cluster, await, true, attributes);
+        return new RingSystem(cluster, scraper, await, true, attributes);
     }
 
     /** One ring in a directory that is not used yet, with peers' heap and segment size, on ports of its own. */
@@ -67,7 +69,7 @@ public final class RingSystem implements BenchSystem {
     public static RingSystem start(ClusterSpec spec, Distribution build, Await await) {
         LocalCluster cluster = LocalCluster.start(Ports.free(spec), build, await);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::killAll));
-        RingSystem system = new RingSystem(cluster, await, false, "");
+        RingSystem system = new RingSystem(cluster, new Scraper(cluster.spec()), await, false, "");
         boolean whole = false;
         try {
             system.awaitWhole();
@@ -146,6 +148,7 @@ public final class RingSystem implements BenchSystem {
     @Override
     public void pause() {
         if (!shared) {
+            scraper.pause(true);
             Signal.STOP.send(cluster.processIds());
         }
     }
@@ -156,6 +159,7 @@ public final class RingSystem implements BenchSystem {
             return;
         }
         Signal.CONT.send(cluster.processIds());
+        scraper.pause(false);
         await.untilSteady("a whole " + name(), PeerSystem.WHOLE_TIMEOUT, PeerSystem.STEADY, cluster::isWhole);
     }
 
@@ -181,6 +185,7 @@ public final class RingSystem implements BenchSystem {
 
     @Override
     public void close() {
+        scraper.close();
         cluster.discard();
         cluster.close();
     }
