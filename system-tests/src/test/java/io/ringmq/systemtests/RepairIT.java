@@ -42,8 +42,7 @@ class RepairIT {
             // One that only reading finds, in a body; one that keeps the log from being opened, in the header of a
             // first frame.
             flip(segment(cluster, victim, 0), SEGMENT_BYTES / 2);
-            flip(segment(cluster, victim, 1), 8);
-            removeIndex(cluster, victim);
+            damageHeader(cluster, victim);
 
             cluster.startNode(victim);
             assertTrue(kept(cluster, victim) >= 1, "the start needed the header");
@@ -83,6 +82,12 @@ class RepairIT {
 
     private static Path segment(LocalCluster cluster, int node, int number) {
         return raft(cluster, node).resolve("commitlog").resolve("%020d".formatted((long) number * SEGMENT_BYTES));
+    }
+
+    /** Damage that the next start meets; the log needs three sealed segments of 8 MiB. */
+    static void damageHeader(LocalCluster cluster, int node) {
+        flip(segment(cluster, node, 1), 8);
+        removeIndex(cluster, node);
     }
 
     private static void flip(Path file, long position) {

@@ -5,6 +5,7 @@ import io.ringmq.bench.cluster.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
@@ -26,6 +27,11 @@ public final class Namespaces implements AutoCloseable {
 
     private static final String NOBODY = "02:00:00:00:de:ad";
     private static final int SUBNETS = 250;
+    private static final AtomicLong NEXT =
+            new AtomicLong(ProcessHandle.current().pid());
+
+    /** Far from the subnet of the next process. */
+    private static final int SUBNET_STEP = 83;
 
     private final int number;
 
@@ -39,12 +45,12 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /**
-     * Makes the namespaces, with a subnet of their own for every process that makes some.
+     * Makes the namespaces, with a subnet of their own for every call.
      *
      * @throws IllegalStateException if the kernel refuses, with what ip(8) says
      */
     public static Namespaces create() {
-        Namespaces made = new Namespaces((int) (ProcessHandle.current().pid() % SUBNETS));
+        Namespaces made = new Namespaces((int) (NEXT.getAndAdd(SUBNET_STEP) % SUBNETS));
         Runtime.getRuntime().addShutdownHook(new Thread(made::close));
         made.close();
         Tool.run("ip", "link", "add", made.bridge(), "type", "bridge");

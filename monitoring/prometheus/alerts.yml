@@ -1,0 +1,139 @@
+# Alert rules for RingMQ: docs/monitoring.md. The name of the scrape job has to contain "ringmq".
+groups:
+  - name: ringmq
+    rules:
+      - alert: RingMQNodeDown
+        expr: up{job=~".*ringmq.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes."
+          description: Start it, or read its log. Stop no other node meanwhile.
+
+      - alert: RingMQNoLeader
+        expr: max by (cluster, node_id) (ringmq_raft_has_leader) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Ring {{ $labels.node_id }} has no leader and takes no messages."
+          description: Bring back a majority of its nodes. raft-admin status says which are missing.
+
+      - alert: RingMQFollowerSilent
+        expr: min by (cluster, node_id, peer) (ringmq_raft_follower_up) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} does not answer the leader of {{ $labels.node_id }}."
+          description: See whether it runs and its Raft port is reachable. Replace it if it is lost.
+
+      - alert: RingMQFollowerBehind
+        expr: ringmq_raft_follower_lag_seconds > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} is more than 30 seconds behind in {{ $labels.node_id }}."
+          description: Compare its disk and network with the rate of sends.
+
+      - alert: RingMQFrequentElections
+        expr: sum by (cluster, node_id) (increase(ringmq_raft_elections_total{reason="timeout"}[15m])) >= 3
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Ring {{ $labels.node_id }} lost its leader three times in 15 minutes."
+          description: Look for pauses of disks, network or garbage collection. Raise electionTimeoutMs if they are normal.
+
+      - alert: RingMQSlowDisk
+        expr: histogram_quantile(0.99, rate(ringmq_store_fsync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One fsync in a hundred takes over 250 ms on {{ $labels.member }}."
+          description: Check the disk and its throughput limit. Put the node into maintenance meanwhile.
+
+      - alert: RingMQSlowQuorum
+        expr: histogram_quantile(0.99, rate(ringmq_raft_quorum_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One commit in a hundred takes over 250 ms in {{ $labels.node_id }}."
+          description: If fsync is quick on all nodes, look at the network between them and at their processors.
+
+      - alert: RingMQDiskFilling
+        expr: ringmq_store_disk_used_ratio > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.member }} is over 80 % full."
+          description: Add space or lower fileReservedTime. By default even unread messages are deleted from 85 %.
+
+      - alert: RingMQWritesRefused
+        expr: ringmq_store_writes_refused == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.member }} is too full for messages."
+          description: Free or add space. The node takes messages again by itself.
+
+      - alert: RingMQLogDamaged
+        expr: ringmq_store_repairs_total > 0 or ringmq_store_damaged_places > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} has found damage in a log since its start."
+          description: Run raft-admin verify, and replace the disk if it happens again. A restart clears this alert.
+
+      - alert: RingMQNameserverUnreachable
+        expr: ringmq_nameservers_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} cannot register with a nameserver."
+          description: Start the nameserver that /health names, or correct namesrvAddr.
+
+      - alert: RingMQRequestsRejected
+        expr: sum by (cluster, node_id, reason) (increase(ringmq_requests_rejected_total{reason=~"busy|disk_full|error|no_leader"}[1m])) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Ring {{ $labels.node_id }} rejects more than a request a second ({{ $labels.reason }})."
+          description: For busy, add rings or slow the producers. Otherwise read /health and the log of the leader.
+
+      - alert: RingMQConsumerLag
+        expr: max by (cluster, consumer_group, topic) (ringmq_consumer_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.consumer_group }} is over five minutes behind in {{ $labels.topic }}."
+          description: Start or add consumers, or look for one that hangs. Delete the group if it is not used any more.
+
+      - alert: RingMQDeadLetters
+        expr: sum by (cluster, node_id) (rocketmq_send_to_dlq_messages_total) > min_over_time(sum by (cluster, node_id) (rocketmq_send_to_dlq_messages_total)[30m:])
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Ring {{ $labels.node_id }} has new dead letters."
+          description: Find the group on the service board, fix its consumer, and resend them from the console.
+
+      - alert: RingMQInsecure
+        expr: ringmq_insecure == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is open to other machines."
+          description: Enforce access control and TLS as docs/security.md says. Its log names what is missing.
+
+      - alert: RingMQAccessDenied
+        expr: increase(ringmq_access_denied_total[5m]) > 50
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} denies over ten requests a minute ({{ $labels.reason }})."
+          description: The audit log names user and address. Correct the client, its rights or its quota.
+
+      - alert: RingMQCertificateExpires
+        expr: ringmq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has less than 14 days left."
+          description: Replace the files of tlsCertificate and tlsKey. No restart is needed.
