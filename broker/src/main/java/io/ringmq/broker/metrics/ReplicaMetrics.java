@@ -81,6 +81,7 @@ final class ReplicaMetrics {
 
     private static void progress(Samples samples, RaftStatus.Progress progress) {
         samples.gauge("ringmq_raft_stored_index", "Last entry in the log.", progress.storedIndex());
+        samples.gauge("ringmq_raft_pending_bytes", "Proposals that wait for their commit.", progress.pendingBytes());
         if (progress.committedIndex() > 0) {
             samples.gauge("ringmq_raft_commit_index", "Last entry known to be committed.", progress.committedIndex());
             samples.gauge("ringmq_raft_applied_index", "Last entry applied to the state.", progress.appliedIndex());
