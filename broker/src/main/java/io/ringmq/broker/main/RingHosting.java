@@ -7,6 +7,7 @@ import io.ringmq.broker.config.SnapshotSettings;
 import io.ringmq.broker.feature.BrokerIds;
 import io.ringmq.broker.feature.RingRuntime;
 import io.ringmq.broker.metrics.RequestMetrics;
+import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.raft.LogApplier;
 import io.ringmq.raft.RaftGroup;
@@ -105,7 +106,14 @@ final class RingHosting {
             server.start();
             VipPort.open(server, endpoint, config);
             ring.register();
-            closing.add(services.monitor().watch(ring.sources(), server, requests, data.state(endpoint.groupName())));
+            RingMonitor monitor = new RingMonitor(
+                    ring.group(),
+                    ring.metrics(),
+                    ring::failingNameservers,
+                    server,
+                    requests,
+                    data.state(endpoint.groupName()));
+            closing.add(services.monitor().watch(endpoint.name(), monitor));
             return new HostedRing(ring, closing);
         } catch (IOException | RuntimeException e) {
             closing.close();

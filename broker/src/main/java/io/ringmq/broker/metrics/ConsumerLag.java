@@ -1,10 +1,13 @@
 package io.ringmq.broker.metrics;
 
+import io.ringmq.broker.group.Membership;
 import io.ringmq.broker.pop.GroupQueue;
+import io.ringmq.broker.pop.PopView;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.traffic.Traffic;
 import io.ringmq.http.Samples;
 import io.ringmq.store.queue.QueueEntry;
 import java.util.ArrayList;
@@ -29,8 +32,10 @@ final class ConsumerLag {
     private static final Comparator<Backlog> OLDEST =
             Comparator.<Backlog>comparingLong(backlog -> backlog.oldestMs).thenComparing(LARGEST);
 
-    private final RingSources ring;
     private final SharedState state;
+    private final Traffic traffic;
+    private final Membership clients;
+    private final PopView pops;
 
     /** The backlogs of the last scrape; no more than the state has offsets. */
     private Map<String, Backlog> previous = Map.of();
@@ -76,9 +81,11 @@ final class ConsumerLag {
         }
     }
 
-    ConsumerLag(RingSources ring) {
-        this.ring = ring;
-        state = ring.state();
+    ConsumerLag(SharedState state, Traffic traffic, Membership clients, PopView pops) {
+        this.state = state;
+        this.traffic = traffic;
+        this.clients = clients;
+        this.pops = pops;
     }
 
     void collect(Samples samples, Names names, long nowMs) {
@@ -122,9 +129,8 @@ final class ConsumerLag {
     private Backlog count(String topic, String group, long[] offsets) {
         Backlog backlog = new Backlog(topic, group);
         // What consumers had pulled is ready again when they are gone.
-        Map<Integer, Long> pulled = ring.clients().consumers().members(group).isEmpty()
-                ? Map.of()
-                : ring.traffic().pulledTo(group, topic);
+        Map<Integer, Long> pulled =
+                clients.consumers().members(group).isEmpty() ? Map.of() : traffic.pulledTo(group, topic);
         for (int queueId = 0; queueId < offsets.length; queueId++) {
             long end = state.maxOffset(topic, queueId);
             long committed =
@@ -141,7 +147,7 @@ final class ConsumerLag {
     }
 
     private long popped(String topic, String group, int queueId) {
-        return ring.pops().inFlight() == 0 ? 0 : ring.pops().nextPopOffset(new GroupQueue(group, topic, queueId));
+        return pops.inFlight() == 0 ? 0 : pops.nextPopOffset(new GroupQueue(group, topic, queueId));
     }
 
     private void keepAges(List<Backlog> all) {

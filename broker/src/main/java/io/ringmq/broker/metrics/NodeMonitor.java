@@ -11,10 +11,7 @@ import io.ringmq.http.Monitoring;
 import io.ringmq.http.Problem;
 import io.ringmq.http.Problem.Severity;
 import io.ringmq.http.Samples;
-import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
-import io.ringmq.remoting.transport.RemotingServer;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,14 +25,7 @@ public final class NodeMonitor implements Monitoring.Subject {
     private final NodeAccess access;
     private final WriteGate gate;
     private final Clock clock;
-    private final Map<String, Watched> rings = new ConcurrentHashMap<>();
-
-    private record Watched(
-            RingSources sources,
-            ReplicaMetrics replica,
-            ServiceMetrics service,
-            RemotingServer server,
-            RequestMetrics requests) {}
+    private final Map<String, RingMonitor> rings = new ConcurrentHashMap<>();
 
     public NodeMonitor(BrokerConfig config, AdminNode node, NodeAccess access, WriteGate gate, Clock clock) {
         this.access = access;
@@ -46,12 +36,9 @@ public final class NodeMonitor implements Monitoring.Subject {
     }
 
     /** Reports a ring until the result is closed. */
-    public AutoCloseable watch(RingSources ring, RemotingServer server, RequestMetrics requests, Path stateDir) {
-        rings.put(
-                ring.name(),
-                new Watched(
-                        ring, new ReplicaMetrics(ring.group(), stateDir), new ServiceMetrics(ring), server, requests));
-        return () -> rings.remove(ring.name());
+    public AutoCloseable watch(String name, RingMonitor ring) {
+        rings.put(name, ring);
+        return () -> rings.remove(name);
     }
 
     @Override
@@ -64,23 +51,7 @@ public final class NodeMonitor implements Monitoring.Subject {
         disk(ofNode);
         Names names = Names.of(config.monitoring().maxNames(), query);
         // To RocketMQ a ring is one broker, whose name is its node_id.
-        rings.forEach((name, ring) -> ring(ofNode.with("node_id", name), ring, names));
-    }
-
-    private void ring(Samples samples, Watched ring, Names names) {
-        ring.replica.collect(samples, clock.millis());
-        ring.service.collect(samples, names, clock.millis());
-        ring.requests.collect(samples);
-        samples.gauge("ringmq_connections", "Open connections of the client port.", ring.server.connectionCount());
-        samples.with("processor", "worker")
-                .gauge(
-                        "rocketmq_processor_watermark",
-                        "Requests that wait for a thread.",
-                        ring.server.queuedRequests());
-        samples.gauge(
-                "ringmq_nameservers_failing",
-                "Nameservers with which the last registration failed.",
-                ring.sources.registration().failing().size());
+        rings.forEach((name, ring) -> ring.collect(ofNode.with("node_id", name), names, clock.millis()));
     }
 
     private void node(Samples samples) {
@@ -135,7 +106,7 @@ public final class NodeMonitor implements Monitoring.Subject {
     }
 
     private List<Problem> problems(String name) {
-        Watched ring = rings.get(name);
+        RingMonitor ring = rings.get(name);
         if (ring == null) {
             return List.of(new Problem(
                     Severity.NOT_READY,
@@ -143,13 +114,6 @@ public final class NodeMonitor implements Monitoring.Subject {
                     "not_open",
                     "the ring is not open: it recovers its log, installs a copy or stops"));
         }
-        RaftGroup group = ring.sources.group();
-        List<Problem> problems = new ArrayList<>(
-                RingHealth.check(name, group.status(), group.membership().view().progress(), group.stats()));
-        for (String address : ring.sources.registration().failing()) {
-            problems.add(
-                    new Problem(Severity.DEGRADED, name, "nameserver", "cannot register with nameserver " + address));
-        }
-        return problems;
+        return ring.problems(name);
     }
 }

@@ -2,9 +2,15 @@ package io.ringmq.broker.metrics;
 
 import io.ringmq.broker.group.Member;
 import io.ringmq.broker.group.MemberTable;
+import io.ringmq.broker.group.Membership;
+import io.ringmq.broker.pop.PopView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.timer.Timers;
+import io.ringmq.broker.traffic.Traffic;
 import io.ringmq.broker.traffic.Traffic.Flow;
+import io.ringmq.broker.transaction.Transactions;
 import io.ringmq.http.Samples;
 import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.message.TopicNames;
@@ -18,22 +24,36 @@ import java.util.Locale;
  * What a ring does for its clients, under RocketMQ 5's names. Traffic is each replica's own. What all replicas share is
  * reported by the leader alone, so that sums count it once. For one thread.
  */
-final class ServiceMetrics {
-    private final RingSources ring;
+public final class ServiceMetrics {
+    private final SharedState state;
+    private final Traffic traffic;
+    private final Membership clients;
+    private final Timers timers;
+    private final Transactions transactions;
     private final ConsumerLag lag;
 
-    ServiceMetrics(RingSources ring) {
-        this.ring = ring;
-        lag = new ConsumerLag(ring);
+    public ServiceMetrics(
+            SharedState state,
+            Traffic traffic,
+            Membership clients,
+            Timers timers,
+            Transactions transactions,
+            PopView pops) {
+        this.state = state;
+        this.traffic = traffic;
+        this.clients = clients;
+        this.timers = timers;
+        this.transactions = transactions;
+        lag = new ConsumerLag(state, traffic, clients, pops);
     }
 
-    void collect(Samples samples, Names names, long nowMs) {
-        bounded(ring.traffic().inflows(), names).forEach(flow -> inflow(samples, flow));
-        bounded(ring.traffic().outflows(), names).forEach(flow -> outflow(samples, flow));
-        Histogram.Counts sizes = ring.traffic().sizes();
+    void collect(Samples samples, Names names, boolean leads, long nowMs) {
+        bounded(traffic.inflows(), names).forEach(flow -> inflow(samples, flow));
+        bounded(traffic.outflows(), names).forEach(flow -> outflow(samples, flow));
+        Histogram.Counts sizes = traffic.sizes();
         samples.histogram(
                 "rocketmq_message_size", "Bytes of a stored message.", sizes.bounds(), sizes.counts(), sizes.sum(), 1);
-        if (ring.group().isLeader()) {
+        if (leads) {
             state(samples, names);
             clients(samples, names);
             lag.collect(samples, names, nowMs);
@@ -52,7 +72,7 @@ final class ServiceMetrics {
     }
 
     private void inflow(Samples ofRing, Flow flow) {
-        TopicConfig topic = ring.state().topic(flow.topic());
+        TopicConfig topic = state.topic(flow.topic());
         String type = topic == null ? "normal" : topic.attributes().getOrDefault("message.type", "normal");
         Samples samples = Names.topic(ofRing, flow.topic()).with("message_type", type.toLowerCase(Locale.ROOT));
         samples.counter("rocketmq_messages_in_total", "Messages stored for producers.", flow.messages());
@@ -66,20 +86,14 @@ final class ServiceMetrics {
     }
 
     private void state(Samples samples, Names names) {
-        Collection<TopicConfig> topics = ring.state().topics();
+        Collection<TopicConfig> topics = state.topics();
         samples.gauge("rocketmq_topic_number", "Topics.", topics.size());
         samples.gauge(
                 "rocketmq_consumer_group_number",
                 "Consumer groups.",
-                ring.state().groups().size());
-        samples.gauge(
-                "rocketmq_timing_messages",
-                "Timed messages that wait.",
-                ring.timers().pending());
-        samples.gauge(
-                "rocketmq_half_messages",
-                "Open transactions.",
-                ring.transactions().pendingCount());
+                state.groups().size());
+        samples.gauge("rocketmq_timing_messages", "Timed messages that wait.", timers.pending());
+        samples.gauge("rocketmq_half_messages", "Open transactions.", transactions.pendingCount());
         for (Flow flow : bounded(deadLetters(topics), names)) {
             Names.subscription(samples, flow.topic(), flow.group())
                     .counter(
@@ -93,14 +107,10 @@ final class ServiceMetrics {
         List<Flow> flows = new ArrayList<>();
         for (TopicConfig config : topics) {
             String name = config.name();
-            Topic topic = TopicNames.isDeadLetter(name) ? ring.state().find(name) : null;
+            Topic topic = TopicNames.isDeadLetter(name) ? state.find(name) : null;
             if (topic != null) {
                 flows.add(new Flow(
-                        name,
-                        name.substring(TopicNames.DLQ_PREFIX.length()),
-                        topic.id(),
-                        ring.state().maxOffset(name, 0),
-                        0));
+                        name, name.substring(TopicNames.DLQ_PREFIX.length()), topic.id(), state.maxOffset(name, 0), 0));
             }
         }
         return flows;
@@ -108,7 +118,7 @@ final class ServiceMetrics {
 
     private void clients(Samples ofRing, Names names) {
         Samples samples = ofRing.with("protocol_type", "remoting");
-        MemberTable producers = ring.clients().producers();
+        MemberTable producers = clients.producers();
         long connections = producers.groups().stream()
                 .flatMap(group -> producers.members(group).values().stream())
                 .map(Member::connection)
@@ -116,7 +126,7 @@ final class ServiceMetrics {
                 .count();
         samples.gauge("rocketmq_producer_connections", "Connections of producers.", connections);
         List<String> groups =
-                ring.clients().consumers().profiles().keySet().stream().sorted().toList();
+                clients.consumers().profiles().keySet().stream().sorted().toList();
         Names.Split<String> split = names.split(groups, group -> "", group -> group);
         split.named().forEach(group -> consumers(samples, group, List.of(group)));
         consumers(samples, Names.OTHER, split.others());
@@ -124,7 +134,7 @@ final class ServiceMetrics {
 
     private void consumers(Samples samples, String label, List<String> groups) {
         long members = groups.stream()
-                .mapToLong(group -> ring.clients().consumers().members(group).size())
+                .mapToLong(group -> clients.consumers().members(group).size())
                 .sum();
         samples.with("consumer_group", label)
                 .with("is_system", Boolean.toString(label.startsWith("CID_RMQ_SYS_")))

@@ -5,7 +5,7 @@ import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.RingRuntime;
-import io.ringmq.broker.metrics.RingSources;
+import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.registration.Registration;
 import io.ringmq.broker.registration.ToldCandidacy;
 import io.ringmq.broker.state.ApplyListener;
@@ -184,9 +184,14 @@ public final class Ring implements AutoCloseable {
         return parts.shared();
     }
 
-    /** What metrics and health read. */
-    public RingSources sources() {
-        return features.sources(registration);
+    /** A new reader of the metrics of its features. */
+    public ServiceMetrics metrics() {
+        return features.metrics();
+    }
+
+    /** The nameservers with which the last registration failed. */
+    public List<String> failingNameservers() {
+        return registration.failing();
     }
 
     /** The state by features. */

@@ -22,7 +22,7 @@ import io.ringmq.broker.lookup.LookupFeature;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoreClock;
 import io.ringmq.broker.message.StoredMessages;
-import io.ringmq.broker.metrics.RingSources;
+import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.offset.AfterCommits;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.offset.OffsetFeature;
@@ -30,7 +30,6 @@ import io.ringmq.broker.offset.OffsetRelay;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopLimits;
 import io.ringmq.broker.pull.PullFeature;
-import io.ringmq.broker.registration.Registration;
 import io.ringmq.broker.reply.ClusterNodes;
 import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.send.SendFeature;
@@ -266,16 +265,8 @@ final class RingFeatures {
         return timers;
     }
 
-    RingSources sources(Registration registration) {
-        return new RingSources(
-                identity.ringName(),
-                group,
-                parts.shared(),
-                parts.pops(),
-                parts.timers(),
-                parts.transactions(),
-                traffic,
-                membership,
-                registration);
+    ServiceMetrics metrics() {
+        return new ServiceMetrics(
+                parts.shared(), traffic, membership, parts.timers(), parts.transactions(), parts.pops());
     }
 }

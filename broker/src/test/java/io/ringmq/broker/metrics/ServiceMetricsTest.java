@@ -29,7 +29,7 @@ class ServiceMetricsTest {
     private static final String AGE = "ringmq_consumer_lag_seconds";
 
     private final TestRing ring = new TestRing();
-    private final ServiceMetrics metrics = new ServiceMetrics(ring.ring().sources());
+    private final ServiceMetrics metrics = ring.ring().metrics();
     private String text = "";
 
     @AfterEach
@@ -39,7 +39,7 @@ class ServiceMetricsTest {
 
     private void scrape(int limit, Map<String, String> query) {
         Samples samples = new Samples();
-        metrics.collect(samples, Names.of(limit, query), ring.timer.millis());
+        metrics.collect(samples, Names.of(limit, query), ring.group().isLeader(), ring.timer.millis());
         text = Monitoring.text(samples);
     }
 

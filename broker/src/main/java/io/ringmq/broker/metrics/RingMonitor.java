@@ -1,0 +1,59 @@
+package io.ringmq.broker.metrics;
+
+import io.ringmq.http.Problem;
+import io.ringmq.http.Problem.Severity;
+import io.ringmq.http.Samples;
+import io.ringmq.raft.RaftGroup;
+import io.ringmq.remoting.transport.RemotingServer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Metrics and health of a ring that is open on this node. */
+public final class RingMonitor {
+    private final RaftGroup group;
+    private final ServiceMetrics service;
+    private final Supplier<List<String>> failingNameservers;
+    private final RemotingServer server;
+    private final RequestMetrics requests;
+    private final ReplicaMetrics replica;
+
+    public RingMonitor(
+            RaftGroup group,
+            ServiceMetrics service,
+            Supplier<List<String>> failingNameservers,
+            RemotingServer server,
+            RequestMetrics requests,
+            Path stateDir) {
+        this.group = group;
+        this.service = service;
+        this.failingNameservers = failingNameservers;
+        this.server = server;
+        this.requests = requests;
+        replica = new ReplicaMetrics(group, stateDir);
+    }
+
+    void collect(Samples samples, Names names, long nowMs) {
+        replica.collect(samples, nowMs);
+        service.collect(samples, names, group.isLeader(), nowMs);
+        requests.collect(samples);
+        samples.gauge("ringmq_connections", "Open connections of the client port.", server.connectionCount());
+        samples.with("processor", "worker")
+                .gauge("rocketmq_processor_watermark", "Requests that wait for a thread.", server.queuedRequests());
+        samples.gauge(
+                "ringmq_nameservers_failing",
+                "Nameservers with which the last registration failed.",
+                failingNameservers.get().size());
+    }
+
+    List<Problem> problems(String name) {
+        List<Problem> problems = new ArrayList<>(
+                RingHealth.check(name, group.status(), group.membership().view().progress(), group.stats()));
+        for (String address : failingNameservers.get()) {
+            problems.add(
+                    new Problem(Severity.DEGRADED, name, "nameserver", "cannot register with nameserver " + address));
+        }
+        return problems;
+    }
+}
