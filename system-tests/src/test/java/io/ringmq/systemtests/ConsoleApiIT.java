@@ -1,6 +1,7 @@
 package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,9 @@ import io.ringmq.bench.process.EventLog;
 import io.ringmq.bench.process.EventProcess;
 import io.ringmq.bench.process.Signal;
 import io.ringmq.bench.stock.StockVersion;
+import io.ringmq.client.consumer.ConsumeOutcome;
+import io.ringmq.client.consumer.PushConsumer;
+import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
@@ -29,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -201,13 +206,7 @@ class ConsoleApiIT {
         try (EventProcess consumer = harness.stock(StockVersion.V5_5_0)
                 .start("StockPushConsumer", log, "--topic", "mail", "--group", "post")) {
             consumer.until("the message", TIMEOUT, cluster.await(), () -> log.has("consumed"));
-            String client = api.until("group/clients?name=post", "/clients/total", 1)
-                    .at("/clients/items/0/id")
-                    .asText();
-            assertTrue(api.get("group/threads?name=post&client=" + URLEncoder.encode(client, StandardCharsets.UTF_8))
-                    .path("threads")
-                    .asText()
-                    .contains("PullMessageService"));
+            assertTrue(threads("post").contains("PullMessageService"));
             api.error("GET", "group/threads?name=post&client=x", "", "not-found");
 
             call(
@@ -237,6 +236,45 @@ class ConsoleApiIT {
                     cluster.await(),
                     () -> log.of("consumed").size() > 1);
         }
+    }
+
+    @Test
+    @Order(3)
+    void aConsumerOfTheSdkShowsWhereItsListenerIsStuck() {
+        cluster.createTopic("stuck", 1);
+        send(0, "stuck", "m", "");
+        CompletableFuture<ConsumeOutcome> release = new CompletableFuture<>();
+        try (PushConsumer consumer = PushConsumer.builder()
+                .nameservers(cluster.spec().namesrvAddress())
+                .group("slow")
+                .startAt(StartPosition.EARLIEST)
+                .subscribe("stuck", "*")
+                .listener(message -> release.join())
+                .start()) {
+            cluster.await()
+                    .until(
+                            "the listener's frame",
+                            TIMEOUT,
+                            () -> threads("slow").contains("CompletableFuture.join"));
+            assertFalse(threads("slow").contains("org.junit"));
+            String status = harness.stock(StockVersion.V5_5_0)
+                    .mqadmin(TIMEOUT, "consumerStatus", "-g", "slow", "-s", "-i", client("slow"));
+            assertTrue(status.contains("consumer-slow-1 WAITING"), status);
+            release.complete(ConsumeOutcome.CONSUMED);
+        }
+    }
+
+    private String client(String group) {
+        return api.until("group/clients?name=" + group, "/clients/total", 1)
+                .at("/clients/items/0/id")
+                .asText();
+    }
+
+    private String threads(String group) {
+        return api.get("group/threads?name=" + group + "&client="
+                        + URLEncoder.encode(client(group), StandardCharsets.UTF_8))
+                .path("threads")
+                .asText();
     }
 
     @Test

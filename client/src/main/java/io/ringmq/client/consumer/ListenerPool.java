@@ -44,7 +44,7 @@ final class ListenerPool implements AutoCloseable {
         this.count = count;
         AtomicInteger number = new AtomicInteger();
         threads = Executors.newFixedThreadPool(count, task -> {
-            Thread thread = new Thread(task, "consumer-" + group + "-" + number.incrementAndGet());
+            Thread thread = new Thread(task, threadPrefix(group) + number.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         });
@@ -112,5 +112,10 @@ final class ListenerPool implements AutoCloseable {
                 return ConsumeOutcome.RETRY_LATER;
             }
         }
+    }
+
+    /** The names of the threads are this and a number. */
+    static String threadPrefix(String group) {
+        return "consumer-" + group + "-";
     }
 }

@@ -178,12 +178,13 @@ public final class PushConsumerBuilder {
                 maxBufferedMessages,
                 maxBufferedBytes);
         MembershipNotices notices = new MembershipNotices(group);
+        Clock clock = Clock.systemUTC();
         HandlerTable handlers = HandlerTable.builder()
                 .on(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, notices)
+                .onWorker(RequestCode.GET_CONSUMER_RUNNING_INFO, new RunningInfo(group, threads, clock.millis()))
                 .build();
         ClientNetwork network = client.network("consumer", handlers);
         GroupRequests requests = new GroupRequests(options, network.calls());
-        Clock clock = Clock.systemUTC();
         Redelivery redelivery = new Redelivery(requests, new RetryTopicSender(group, network.calls(), clock));
         ListenerPool listeners = new ListenerPool(group, handler, maxMessagesPerCall, threads);
         ConsumerContext share =

@@ -310,6 +310,14 @@ public final class ClientBodies {
             return JsonIn.decodeWithObjectKeys("ConsumerRunningInfo", json, RunningInfoBody::read);
         }
 
+        public byte[] encode() {
+            return JsonOut.encode(out -> {
+                out.beginObject().name("properties").beginObject();
+                properties.forEach(out::member);
+                out.endObject().member("jstack", threads).endObject();
+            });
+        }
+
         private static RunningInfoBody read(JsonIn in) {
             in.beginObject();
             Map<String, String> properties = Map.of();
