@@ -41,7 +41,7 @@ is_built() {
     [ -d "$module/target/lib" ] || return 1
   done
   local changed
-  changed=$(find pom.xml remoting http store raft broker namesrv client raft-admin bench chaos system-tests -name target -prune -o \
+  changed=$(find pom.xml remoting http store raft broker namesrv client raft-admin console/{pom.xml,src} bench chaos system-tests -name target -prune -o \
     -newer "$RINGMQ_STAMP" \( -name pom.xml -o -path '*/src/main/*' \) -type f -print -quit)
   [ -z "$changed" ] || return 1
   changed=$(find console/web/{src,build,package-lock.json} -newer "$RINGMQ_STAMP" -type f -print -quit)
