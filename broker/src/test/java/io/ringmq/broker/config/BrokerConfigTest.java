@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class BrokerConfigTest {
@@ -123,5 +124,21 @@ class BrokerConfigTest {
                 "n0=127.0.0.1:7000,n1=127.0.0.1:7001,n2=127.0.0.1:7002",
                 "dataDir",
                 "/tmp/x"));
+    }
+
+    @Test
+    void httpIsOffAndNamesAreSecretUnderAccessControlUnlessAskedFor() {
+        Map<String, String> keys = new HashMap<>(Map.of("nodeId", "n0", "members", "n0=127.0.0.1:1", "dataDir", "/d"));
+        assertEquals(
+                new MonitoringSettings(OptionalInt.empty(), "", 100),
+                BrokerConfig.of("test", keys).monitoring());
+        keys.putAll(Map.of("accessControl", "enforcing", "adminKeyFile", "/k"));
+        assertEquals(0, BrokerConfig.of("test", keys).monitoring().maxNames());
+        keys.put("metricsMaxNames", "7");
+        assertEquals(7, BrokerConfig.of("test", keys).monitoring().maxNames());
+        keys.put("httpPort", "10911");
+        assertTrue(assertThrows(ConfigException.class, () -> BrokerConfig.of("test", keys))
+                .toString()
+                .contains("httpPort 10911 is a port"));
     }
 }
