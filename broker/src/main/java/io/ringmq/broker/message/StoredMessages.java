@@ -3,6 +3,7 @@ package io.ringmq.broker.message;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameType;
@@ -41,15 +42,33 @@ public final class StoredMessages {
      *     queue's min offset is behind it then
      */
     public ByteBuffer read(List<QueueEntry> entries) {
-        int size = entries.stream().mapToInt(QueueEntry::sizeBytes).sum();
-        ByteBuffer body = ByteBuffer.allocate(size);
+        return read(entries, ByteBuffer.allocate(roomFor(entries)));
+    }
+
+    /**
+     * As {@link #read(List)}, into an empty buffer, which is flipped.
+     *
+     * @param body has room for the messages at least; with less than {@link #roomFor} it takes more reads
+     */
+    public ByteBuffer read(List<QueueEntry> entries, ByteBuffer body) {
         int from = 0;
         while (from < entries.size()) {
-            int to = endOfRun(entries, from);
+            int to = endOfRun(entries, from, body.remaining());
             readRun(entries.subList(from, to), body);
             from = to;
         }
         return body.flip();
+    }
+
+    /** The bytes of the messages, and of the gaps that are read with them as far as a buffer of a pool has room. */
+    public static int roomFor(List<QueueEntry> entries) {
+        int size = 0;
+        long gaps = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            size += entries.get(i).sizeBytes();
+            gaps += i > 0 && isNear(entries, i) ? gapBefore(entries, i) : 0;
+        }
+        return Math.max(size, (int) Math.min(size + gaps, PooledBody.MAX_POOLED_BYTES));
     }
 
     /**
@@ -106,9 +125,9 @@ public final class StoredMessages {
         return 0;
     }
 
-    private static int endOfRun(List<QueueEntry> entries, int from) {
+    private static int endOfRun(List<QueueEntry> entries, int from, int roomBytes) {
         int to = from + 1;
-        while (to < entries.size() && gapBefore(entries, to) <= MAX_GAP_BYTES) {
+        while (to < entries.size() && isNear(entries, to) && span(entries.get(from), entries.get(to)) <= roomBytes) {
             to++;
         }
         return to;
@@ -119,28 +138,28 @@ public final class StoredMessages {
         return entries.get(index).physicalOffset() - before.physicalOffset() - before.sizeBytes();
     }
 
-    private void readRun(List<QueueEntry> run, ByteBuffer body) {
-        QueueEntry first = run.get(0);
-        QueueEntry last = run.get(run.size() - 1);
-        if (run.size() == 1) {
-            readOne(first, body);
-            return;
-        }
-        int span = Math.toIntExact(last.physicalOffset() + last.sizeBytes() - first.physicalOffset());
-        ByteBuffer bytes = ByteBuffer.allocate(span);
-        log.readFully(first.physicalOffset(), bytes);
-        for (QueueEntry entry : run) {
-            int start = body.position();
-            int offset = (int) (entry.physicalOffset() - first.physicalOffset());
-            body.put(start, bytes, offset, entry.sizeBytes()).position(start + entry.sizeBytes());
-            MessageLayout.stampOffsets(body, start, entry.queueOffset(), entry.physicalOffset());
-        }
+    private static boolean isNear(List<QueueEntry> entries, int index) {
+        long gap = gapBefore(entries, index);
+        return gap >= 0 && gap <= MAX_GAP_BYTES;
     }
 
-    private void readOne(QueueEntry entry, ByteBuffer body) {
-        int start = body.position();
-        log.readFully(entry.physicalOffset(), body.slice(start, entry.sizeBytes()));
-        body.position(start + entry.sizeBytes());
-        MessageLayout.stampOffsets(body, start, entry.queueOffset(), entry.physicalOffset());
+    private static long span(QueueEntry first, QueueEntry last) {
+        return last.physicalOffset() + last.sizeBytes() - first.physicalOffset();
+    }
+
+    /** Reads the messages with their gaps to where they belong, and closes the gaps there. */
+    private void readRun(List<QueueEntry> run, ByteBuffer body) {
+        QueueEntry first = run.get(0);
+        int runStart = body.position();
+        log.readFully(first.physicalOffset(), body.slice(runStart, (int) span(first, run.get(run.size() - 1))));
+        for (QueueEntry entry : run) {
+            int start = body.position();
+            int readTo = runStart + (int) (entry.physicalOffset() - first.physicalOffset());
+            if (readTo != start) {
+                body.put(start, body, readTo, entry.sizeBytes());
+            }
+            body.position(start + entry.sizeBytes());
+            MessageLayout.stampOffsets(body, start, entry.queueOffset(), entry.physicalOffset());
+        }
     }
 }

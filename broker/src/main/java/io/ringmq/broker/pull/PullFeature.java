@@ -24,8 +24,11 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Connection;
 import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import io.ringmq.store.commitlog.OffsetRemovedException;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -60,6 +63,7 @@ public final class PullFeature implements Feature.Arrivals {
     private final StandbyQueue known;
     private final OffsetResets resets;
     private final QueueReader reader;
+    private final StoredMessages stored;
     private final ReplicaHint hint;
     private final Traffic traffic;
     private final WaitingRequests<TopicQueue, WaitingPull> polling;
@@ -87,6 +91,7 @@ public final class PullFeature implements Feature.Arrivals {
         this.known = new StandbyQueue(view);
         this.resets = new OffsetResets(proposals, view);
         this.reader = new QueueReader(view, stored, limits);
+        this.stored = stored;
         this.hint = new ReplicaHint(group, limits.farBehindBytes());
         this.traffic = traffic;
         this.polling = new WaitingRequests<>(waiting, runtime.timer(), runtime.executor());
@@ -136,7 +141,7 @@ public final class PullFeature implements Feature.Arrivals {
     private void read(PullRequest pull, long fromOffset, long deadlineMs) {
         QueueReader.Found found = reader.read(pull, fromOffset);
         switch (found.status()) {
-            case FOUND -> answerWithMessages(pull, found);
+            case FOUND -> answerWithMessages(pull, found, () -> read(pull, fromOffset, deadlineMs));
             case NO_MATCH -> answer(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, found);
             case BELOW_START -> belowStart(pull, found, fromOffset);
             case AT_END -> waitOrAnswer(pull, found, found.nextOffset(), deadlineMs);
@@ -208,18 +213,35 @@ public final class PullFeature implements Feature.Arrivals {
         polling.wake(pull.queue(), waits -> waits.fromOffset() < maxOffset);
     }
 
-    private void answerWithMessages(PullRequest pull, QueueReader.Found found) {
+    /** @param again runs instead if retention has deleted the messages since they were found */
+    private void answerWithMessages(PullRequest pull, QueueReader.Found found, Runnable again) {
+        ByteBuffer filtered = found.body();
+        if (filtered != null) {
+            pull.responder().reply(counted(pull, found, filtered).withBody(filtered));
+            return;
+        }
+        try (PooledBody body = new PooledBody(StoredMessages.roomFor(found.entries()))) {
+            pull.responder().reply(counted(pull, found, stored.read(found.entries(), body.bytes())), body);
+        } catch (OffsetRemovedException e) {
+            LOG.debug("{} begins further on by now", pull.queue(), e);
+            later(pull, again);
+        }
+    }
+
+    /** Counts messages as handed out, and makes the header of their answer. */
+    private Command counted(PullRequest pull, QueueReader.Found found, ByteBuffer messages) {
         traffic.read(
                 pull.header().consumerGroup(),
                 pull.header().topic(),
                 found.entries().size(),
-                found.body().remaining());
+                messages.remaining());
         traffic.pulled(
                 pull.header().consumerGroup(),
                 pull.header().topic(),
                 pull.header().queueId(),
                 found.nextOffset());
-        pull.responder().reply(header(pull, ResponseCode.SUCCESS, found).withBody(found.body()));
+
+        return header(pull, ResponseCode.SUCCESS, found);
     }
 
     private void answer(PullRequest pull, int code, QueueReader.Found found) {

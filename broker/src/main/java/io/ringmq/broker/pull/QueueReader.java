@@ -9,6 +9,7 @@ import io.ringmq.store.queue.QueueEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,14 +58,14 @@ final class QueueReader {
     /**
      * What was found.
      *
-     * @param body the messages of the entries, one after the other in wire layout
+     * @param body the messages of the entries, one after the other in wire layout; null unless the filter had to read them
      * @param nextOffset where to go on
      * @param scannedTo physical offset of the last message looked at, or -1 if none was
      */
     record Found(
             Status status,
             List<QueueEntry> entries,
-            ByteBuffer body,
+            @Nullable ByteBuffer body,
             long nextOffset,
             long minOffset,
             long maxOffset,
@@ -130,7 +131,7 @@ final class QueueReader {
     }
 
     private static Found nothing(Status status, long nextOffset, long minOffset, long maxOffset) {
-        return new Found(status, List.of(), ByteBuffer.allocate(0), nextOffset, minOffset, maxOffset, -1);
+        return new Found(status, List.of(), null, nextOffset, minOffset, maxOffset, -1);
     }
 
     /** The messages chosen so far. */
@@ -230,9 +231,10 @@ final class QueueReader {
             }
         }
 
+        @Nullable
         ByteBuffer body() {
             if (!filter.readsMessages()) {
-                return stored.read(chosen);
+                return null;
             }
             ByteBuffer body = ByteBuffer.allocate(bytes);
             read.forEach(message -> body.put(message.duplicate()));

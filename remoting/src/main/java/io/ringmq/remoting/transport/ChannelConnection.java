@@ -10,6 +10,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.NetUtil;
+import io.netty.util.ReferenceCountUtil;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
 import io.ringmq.remoting.protocol.CommandException;
@@ -159,19 +160,28 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         }
     }
 
-    /** Sends the answer to a request and lets go of the request's bytes. From any thread. */
-    void answer(Command response, int requestBytes) {
-        onLoop(() -> {
+    /**
+     * Sends the answer to a request and lets go of the request's bytes. From any thread.
+     *
+     * @param pooled the memory of the answer's body, which is released here; null if it is from no pool
+     */
+    void answer(Command response, @Nullable ByteBuf pooled, int requestBytes) {
+        boolean accepted = onLoop(() -> {
             try {
-                write(response);
+                write(response, pooled);
             } catch (CommandException e) {
                 context.log().error("Cannot answer " + remoteAddress, e);
                 write(response.withFields(Map.of())
                         .withBody(Command.EMPTY_BODY)
                         .reply(ResponseCode.SYSTEM_ERROR, "the answer does not fit a frame"));
+            } finally {
+                ReferenceCountUtil.release(pooled);
             }
             release(requestBytes);
         });
+        if (!accepted) {
+            ReferenceCountUtil.release(pooled);
+        }
     }
 
     /** Lets go of the bytes of a request that gets no answer. From any thread. */
@@ -304,6 +314,10 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
 
     /** Writes now and flushes after whatever else this turn of the loop writes. */
     private void write(Command command) {
+        write(command, null);
+    }
+
+    private void write(Command command, @Nullable ByteBuf pooled) {
         if (closed || !channel.isActive()) {
             return;
         }
@@ -314,7 +328,9 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         encode(command, head, bodyApart);
         channel.write(head, channel.voidPromise());
         if (bodyApart) {
-            channel.write(Unpooled.wrappedBuffer(command.body().duplicate()), channel.voidPromise());
+            channel.write(
+                    pooled == null ? Unpooled.wrappedBuffer(command.body().duplicate()) : pooled.retain(),
+                    channel.voidPromise());
         }
         scheduleFlush();
         closeIfSlow();

@@ -124,7 +124,7 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private static void refuse(PendingReply reply, int responseCode, @Nullable String remark) {
-        boolean first = reply.replyFirst(reply.request().reply(responseCode, remark));
+        boolean first = reply.replyFirst(reply.request().reply(responseCode, remark), null);
         reply.handlerReturned();
         if (!first) {
             LOG.warn(

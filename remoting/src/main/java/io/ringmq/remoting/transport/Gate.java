@@ -28,7 +28,7 @@ public interface Gate {
          * Hands the request to its handler.
          *
          * @param request what the handler sees, with the opaque and the flags of what came in
-         * @param answering sees the handler's answer, that to a one-way request too, and returns what is sent
+         * @param answering sees the handler's answer, that to a one-way request too, and returns it, or a refusal without a body
          */
         void admit(Command request, UnaryOperator<Command> answering);
 

@@ -45,16 +45,25 @@ final class PendingReply implements Responder {
 
     @Override
     public void reply(Command response) {
+        replyOnce(response, null);
+    }
+
+    @Override
+    public void reply(Command response, PooledBody body) {
+        replyOnce(response.withBody(body.bytes()), body);
+    }
+
+    private void replyOnce(Command response, @Nullable PooledBody body) {
         if (response.opaque() != request.opaque() || !response.isResponse()) {
             throw new IllegalStateException("not a response to this request of code " + request.code());
         }
-        if (!replyFirst(response)) {
+        if (!replyFirst(response, body)) {
             throw new IllegalStateException("request code " + request.code() + " was answered before");
         }
     }
 
     /** Sends the answer unless there was one before; returns whether it was the first. */
-    boolean replyFirst(Command response) {
+    boolean replyFirst(Command response, @Nullable PooledBody body) {
         if (!answered.compareAndSet(false, true)) {
             return request.isOneway();
         }
@@ -63,7 +72,8 @@ final class PendingReply implements Responder {
             observer.answered(request.code(), answer, startNanos);
         }
         if (!request.isOneway()) {
-            connection.answer(answer, sizeBytes);
+            // The gate may have taken the body away.
+            connection.answer(answer, body != null && answer.body().hasRemaining() ? body.retained() : null, sizeBytes);
         }
         return true;
     }

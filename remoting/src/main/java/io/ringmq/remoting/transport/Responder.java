@@ -1,6 +1,7 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.protocol.Command;
+import java.nio.ByteBuffer;
 
 /** Carries the answer to one request. Thread-safe. */
 public interface Responder {
@@ -15,4 +16,11 @@ public interface Responder {
      * @throws IllegalStateException if the request was answered before
      */
     void reply(Command response);
+
+    /** As {@link #reply(Command)}, with a body that the caller closes afterwards. */
+    default void reply(Command response, PooledBody body) {
+        ByteBuffer bytes = body.bytes().duplicate();
+        reply(response.withBody(
+                ByteBuffer.allocate(bytes.remaining()).put(bytes).flip()));
+    }
 }

@@ -1,0 +1,35 @@
+package io.ringmq.broker.message;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.store.queue.QueueEntry;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class StoredMessagesTest {
+    @Test
+    void aUsedBufferOfAnyRoomGetsWhatSingleReadsGet() {
+        Random random = new Random(1);
+        try (TestRing ring = new TestRing()) {
+            for (int i = 0; i < 200; i++) {
+                ring.send(random.nextInt(4) == 0 ? "other" : "t", (i + " ").repeat(1 + random.nextInt(200)), "");
+            }
+            StoredMessages stored = new StoredMessages(ring.group().log(), ring.view());
+            List<QueueEntry> entries = ring.view().read("t", 0, 0, 200);
+            ByteBuffer expected = ByteBuffer.allocate(StoredMessages.roomFor(entries));
+            entries.forEach(entry -> expected.put(stored.at(entry.physicalOffset())));
+            assertTrue(expected.hasRemaining(), "there are gaps");
+            for (int room = expected.flip().limit(); room <= expected.capacity(); room += 211) {
+                byte[] used = new byte[room];
+                random.nextBytes(used);
+                assertEquals(
+                        expected,
+                        stored.read(entries, ByteBuffer.allocateDirect(room).put(0, used)));
+            }
+        }
+    }
+}
