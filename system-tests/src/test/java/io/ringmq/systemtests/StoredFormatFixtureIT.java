@@ -2,6 +2,7 @@ package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ringmq.bench.cluster.ClusterSecurity;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.LocalCluster;
 import io.ringmq.bench.process.EventLog;
@@ -35,8 +36,9 @@ class StoredFormatFixtureIT {
 
     @Test
     void theDataOfANode() throws IOException {
-        try (ClusterHarness harness =
-                ClusterHarness.start("fixture", spec -> spec.withBrokerKey("segmentBytes", "8MiB"))) {
+        try (ClusterHarness harness = ClusterHarness.start(
+                "fixture",
+                spec -> spec.withBrokerKey("segmentBytes", "8MiB").withBrokerKey("accessControl", "permissive"))) {
             LocalCluster cluster = harness.cluster();
             cluster.createTopic(TOPIC, QUEUES);
             StockClient stock = harness.stock(StockVersion.V5_5_0);
@@ -46,9 +48,12 @@ class StoredFormatFixtureIT {
             for (int node = 0; node < ClusterSpec.NODES; node++) {
                 cluster.terminate(node);
             }
-            zip(
-                    cluster.spec().dir().resolve("data").resolve(cluster.spec().nodeName(0)),
-                    Path.of(System.getProperty("ringmq.fixture")));
+            Path data =
+                    cluster.spec().dir().resolve("data").resolve(cluster.spec().nodeName(0));
+            // Made for this cluster alone: they prove that its sealed secrets still open.
+            Files.copy(cluster.spec().adminKeyFile(), data.resolve("admin.key"));
+            Files.copy(new ClusterSecurity(cluster.spec()).userFile(), data.resolve("application.yml"));
+            zip(data, Path.of(System.getProperty("ringmq.fixture")));
         }
     }
 
@@ -73,7 +78,7 @@ class StoredFormatFixtureIT {
         }
     }
 
-    /** Without what is no data: the lock and RocksDB's own logs. */
+    /** Without what is no data: the lock, the audit log and RocksDB's own logs. */
     private static void zip(Path directory, Path target) throws IOException {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(directory)) {
@@ -83,7 +88,7 @@ class StoredFormatFixtureIT {
                 ZipOutputStream zip = new ZipOutputStream(out)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
-                if (!name.equals("LOCK") && !name.startsWith("LOG")) {
+                if (!name.equals("LOCK") && !file.startsWith(directory.resolve("audit")) && !name.startsWith("LOG")) {
                     zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
                     Files.copy(file, zip);
                     zip.closeEntry();

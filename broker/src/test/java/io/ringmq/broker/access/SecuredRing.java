@@ -70,6 +70,12 @@ public final class SecuredRing implements AutoCloseable {
                 new UserCommand.Delete(7, "u").toRecord());
     }
 
+    /** A user with its policies and its opened secrets. */
+    public static String describe(Users users, String name, AdminKey key) {
+        User user = Objects.requireNonNull(users.find(name));
+        return user + " " + user.policies() + " " + new Secrets(key, new Random(1)).open(user);
+    }
+
     void restartWith(AdminKey key) {
         control = new AccessControl(true, key, new Secrets(key, new Random(2)), ROOT, GENEROUS, control.audit());
         ring = ring.restartedWith(control);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.access.SecuredRing;
+import io.ringmq.broker.access.Users;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
@@ -12,6 +14,8 @@ import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotFiles;
 import io.ringmq.raft.storage.OriginFile;
 import io.ringmq.raft.storage.RaftMetaFile;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.store.commitlog.CommitLog;
@@ -28,6 +32,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -55,7 +60,24 @@ class StoredFormatTest {
 
     @Test
     void theDataOfRelease010() throws IOException {
-        unzip("data-0.1.0.zip");
+        read("data-0.1.0.zip");
+    }
+
+    /** The same with two users. The admin key and one user's secret, both made for this fixture, lie beside the data. */
+    @Test
+    void theDataOfFormat2() throws IOException {
+        Users users = read("data-format-2.zip").users();
+        Path user = Files.setPosixFilePermissions(
+                dir.resolve("application.yml"), PosixFilePermissions.fromString("rw-------"));
+        assertEquals(
+                "normal user application [Allow Sub on Group:*, Allow Pub,Sub on Topic:*] ["
+                        + Credentials.read(user).secretKey() + "]",
+                SecuredRing.describe(users, "application", AdminKey.of(Files.readString(dir.resolve("admin.key")))));
+    }
+
+    /** Returns the state, whose store is closed by then. */
+    private RingParts read(String fixture) throws IOException {
+        unzip(fixture);
         NodeIdentity claimed = NodeIdentity.claim(dir, new NodeIdentity("RingMQ", "n0", NOBODY));
         assertNotEquals(NOBODY, claimed.directory(), "it has an identity");
         Path ring = dir.resolve("ring-0");
@@ -79,6 +101,7 @@ class StoredFormatTest {
             assertEquals(
                     QUEUES, Objects.requireNonNull(state.shared().topic("kept")).readQueues());
             assertMessages(log, state);
+            return state;
         }
     }
 
