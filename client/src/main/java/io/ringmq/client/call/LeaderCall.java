@@ -79,10 +79,11 @@ final class LeaderCall implements LeaderCalls.InRounds {
     }
 
     private void routeFailed(@Nullable Throwable failure) {
-        // Also if the topic is not found: brokers that are starting have not told of it yet. If the time is up before
-        // the
-        // nameservers say so once more, it is still the reason.
-        if (!(lastFailure instanceof TopicNotFoundException)) {
+        // Also if the topic is not found: brokers that are starting have not told of it yet. If the time is up
+        // before the nameservers say so once more, it is still the reason.
+        // So is any other cause, such as a refused certificate.
+        boolean cutShort = lastFailure != null && calls.nowMs() >= deadlineMs;
+        if (!cutShort && !(lastFailure instanceof TopicNotFoundException)) {
             lastFailure = Failures.cause(failure);
         }
         endRound();

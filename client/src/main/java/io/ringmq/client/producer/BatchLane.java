@@ -1,5 +1,6 @@
 package io.ringmq.client.producer;
 
+import io.ringmq.client.internal.Failures;
 import io.ringmq.client.producer.IdempotentSends.Claim;
 import io.ringmq.client.producer.OutgoingMessage.PendingMessage;
 import io.ringmq.client.producer.ProducerOptions.BatchLimits;
@@ -219,9 +220,10 @@ final class BatchLane {
                             : new SendException(
                                     "message " + message.message().messageId() + " to topic '" + key.topic()
                                             + "' was not sent within " + (message.deadlineMs() - message.sinceMs())
-                                            + " ms: the requests before it were not answered",
+                                            + Failures.withReason(
+                                                    " ms: the requests before it were not answered", cause),
                                     SendException.NO_ANSWER,
-                                    null));
+                                    cause));
         }
     }
 

@@ -2,6 +2,7 @@ package io.ringmq.client.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.client.fake.FakeNameserver;
 import io.ringmq.client.fake.FakeNode;
@@ -58,6 +59,26 @@ class CredentialsTest {
 
             assertEquals("broker r0 answered 16: shop is disabled", refusal.getMessage());
             assertEquals(3, broker.requests(RequestCode.SEND_MESSAGE_V2).size());
+        }
+    }
+
+    @Test
+    void theTimeoutDoesNotHideWhyTheNameserverFailed() {
+        try (FakeNode nameserver = new FakeNode();
+                Producer producer = Producer.builder()
+                        .nameservers(nameserver.address())
+                        .group("g")
+                        .timeout(Duration.ofMillis(2_500))
+                        .build()) {
+            nameserver.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request, responder) -> {
+                if (nameserver.requests(request.code()).size() <= 4) {
+                    responder.connection().close();
+                }
+            });
+
+            SendException failure = assertThrows(SendException.class, () -> producer.send(Message.of("T", "x")));
+
+            assertTrue(failure.toString().contains("call tls(options)"), failure::toString);
         }
     }
 }
