@@ -108,7 +108,7 @@ public final class PlainAcl {
             Mark at = e.getProblemMark();
             throw new IllegalArgumentException(
                     "line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1)
-                            + ": this is not one document of plain YAML; indent evenly with spaces, and put quotation marks around values that begin with * or another sign");
+                            + ": this is not one document of plain YAML; check this line and the one before, indent evenly with ordinary spaces, and put quotation marks around values that begin with * or another sign");
         } catch (YAMLException e) {
             throw new IllegalArgumentException(
                     "it has control characters, or too many aliases or levels; is it a plain_acl.yml?");
