@@ -5,6 +5,8 @@
 //
 //   node client.js send    --namesrv ADDRESS --topic T --count N --prefix P     events: sent (id, queue, offset), failed (id, message), done
 //   node client.js consume --namesrv ADDRESS --topic T --group G [--sql S]      events: ready, consumed (id, queue, offset), done
+//
+// Both sign their requests if given --user NAME --secret SECRET.
 
 const { Consumer, Message, Producer } = require('ali-ons');
 
@@ -34,6 +36,8 @@ async function send(options) {
   const producer = new Producer({
     httpclient: {},
     nameSrv: options.namesrv,
+    accessKey: options.user,
+    secretKey: options.secret,
     producerGroup: 'node-producer',
     logger,
   });
@@ -58,6 +62,8 @@ async function consume(options) {
   const consumer = new Consumer({
     httpclient: {},
     nameSrv: options.namesrv,
+    accessKey: options.user,
+    secretKey: options.secret,
     consumerGroup: options.group,
     pollNameServerInteval: 1000,
     logger,

@@ -3,6 +3,7 @@ package io.ringmq.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.admin.main.RaftAdminCommand;
+import io.ringmq.bench.cluster.ClusterSecurity;
 import io.ringmq.bench.cluster.LocalCluster;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
@@ -58,6 +59,10 @@ record AdminTool(LocalCluster cluster, Path keyFile) {
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--namesrv", cluster.spec().namesrvAddress(), "--key-file", keyFile.toString()));
+        ClusterSecurity security = cluster.spec().security();
+        if (security.hasTls()) {
+            all.add("--tls-trusted=" + security.authority());
+        }
         BufferedReader in = new BufferedReader(new StringReader(typed));
         int exitCode = new RaftAdminCommand(Clock.systemUTC(), new Random(), new PrintWriter(out), in)
                 .run(new PrintWriter(err), all.toArray(String[]::new));

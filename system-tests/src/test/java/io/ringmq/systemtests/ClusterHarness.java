@@ -10,14 +10,19 @@ import io.ringmq.bench.stock.StockClient;
 import io.ringmq.bench.stock.StockHost;
 import io.ringmq.bench.stock.StockRelease;
 import io.ringmq.bench.stock.StockVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A cluster for tests, on ports that are free, in a directory below {@code target/clusters} that keeps its logs. Closing
@@ -25,6 +30,7 @@ import java.util.function.UnaryOperator;
  */
 final class ClusterHarness implements AutoCloseable {
     private static final String DIR_PROPERTY = "ringmq.cluster.dir";
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(60);
 
     /** One process for the short programs of each release, whatever cluster they talk to; it ends with this JVM. */
@@ -79,6 +85,35 @@ final class ClusterHarness implements AutoCloseable {
         Map<String, Integer> counts = new TreeMap<>();
         stored(topic).forEach(message -> counts.merge(message.get("id"), 1, Integer::sum));
         return counts;
+    }
+
+    /** Restarts node by node, each with these lines instead of those with the same keys. */
+    void restartAll(List<String> lines, String... adminOptions) {
+        AdminTool admin = new AdminTool(cluster);
+        String[] status =
+                Stream.concat(Stream.of("status"), Stream.of(adminOptions)).toArray(String[]::new);
+        for (int node = 0; node < ClusterSpec.NODES; node++) {
+            cluster.terminate(node);
+            change(cluster.spec().configFile(node), lines);
+            cluster.startNode(node);
+            cluster.await()
+                    .until(
+                            "a healthy ring",
+                            RESTART_TIMEOUT,
+                            () -> admin.run(status).exitCode() == 0);
+        }
+    }
+
+    /** Gives a settings file these lines instead of those with the same keys. A key without a value is removed. */
+    static void change(Path file, List<String> lines) {
+        try {
+            List<String> all = new ArrayList<>(Files.readAllLines(file));
+            lines.forEach(line -> all.removeIf(old -> old.startsWith(line.substring(0, line.indexOf('=') + 1))));
+            lines.stream().filter(line -> !line.endsWith("=")).forEach(all::add);
+            Files.write(file, all);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

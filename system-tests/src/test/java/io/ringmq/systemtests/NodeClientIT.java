@@ -1,5 +1,6 @@
 package io.ringmq.systemtests;
 
+import static io.ringmq.admin.access.Account.allow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +10,7 @@ import io.ringmq.bench.process.Await;
 import io.ringmq.bench.process.EventLog;
 import io.ringmq.bench.process.EventProcess;
 import io.ringmq.bench.stock.StockVersion;
+import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ class NodeClientIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(3);
     private static final int MESSAGES = 40;
+    private static final Credentials USER = SecuredCluster.credentials("node");
 
     private final ClusterHarness harness;
     private final LocalCluster cluster;
@@ -88,11 +91,11 @@ class NodeClientIT {
         cluster.createTopic("node", 4);
         EventLog all = new EventLog();
         EventLog some = new EventLog();
-        try (EventProcess consumer = start(all, "consume", "--topic", "node", "--group", "node-all");
-                EventProcess filtering =
-                        start(some, "consume", "--topic", "node", "--group", "node-some", "--sql", "n >= 30")) {
+        try (EventProcess consumer = start(cluster, all, "consume", "--topic", "node", "--group", "node-all");
+                EventProcess filtering = start(
+                        cluster, some, "consume", "--topic", "node", "--group", "node-some", "--sql", "n >= 30")) {
             await.until("both to start", TIMEOUT, () -> all.has("ready") && some.has("ready"));
-            Set<String> sent = new TreeSet<>(send("node", "node"));
+            Set<String> sent = new TreeSet<>(send(cluster, "node", "node"));
             assertEquals(MESSAGES, sent.size());
             await.until("every message", TIMEOUT, () -> all.ids("consumed").containsAll(sent));
             await.until("messages from 30 on", TIMEOUT, () -> new TreeSet<>(some.ids("consumed")).size() >= 10);
@@ -111,17 +114,38 @@ class NodeClientIT {
 
     @Test
     void goesOnWithTheNewLeader() {
+        acrossAFailover(cluster);
+    }
+
+    @Test
+    void signsAsAUser() {
+        try (ClusterHarness own =
+                ClusterHarness.start("node-signed", spec -> spec.withBrokerKey("accessControl", "enforcing"))) {
+            new SecuredCluster(own.cluster())
+                    .user(USER.accessKey(), allow("Topic:node-kill", "Pub", "Sub"), allow("Group:node-kill", "Sub"));
+            acrossAFailover(own.cluster());
+            own.cluster().createTopic("closed", 1);
+            EventLog log = new EventLog();
+            try (EventProcess producer = start(own.cluster(), log, "send", "--topic", "closed", "--count", "1")) {
+                producer.awaitSuccess(TIMEOUT);
+            }
+            assertTrue(log.has("failed") && !log.has("sent"), log::toString);
+        }
+    }
+
+    private void acrossAFailover(LocalCluster cluster) {
         cluster.createTopic("node-kill", 4);
         EventLog consumed = new EventLog();
-        try (EventProcess consumer = start(consumed, "consume", "--topic", "node-kill", "--group", "node-kill")) {
+        try (EventProcess consumer =
+                start(cluster, consumed, "consume", "--topic", "node-kill", "--group", "node-kill")) {
             await.until("the consumer to start", TIMEOUT, () -> consumed.has("ready"));
-            List<String> before = send("node-kill", "node");
+            List<String> before = send(cluster, "node-kill", "node");
             await.until("messages", TIMEOUT, () -> consumed.ids("consumed").containsAll(before));
             int victim = cluster.awaitLeader(0);
             cluster.kill(victim);
             cluster.awaitLeaders();
             try {
-                List<String> after = send("node-kill", "next");
+                List<String> after = send(cluster, "node-kill", "next");
                 await.until(
                         "messages of the new leader",
                         TIMEOUT,
@@ -134,22 +158,25 @@ class NodeClientIT {
         }
     }
 
-    private List<String> send(String topic, String prefix) {
+    private List<String> send(LocalCluster cluster, String topic, String prefix) {
         EventLog log = new EventLog();
-        try (EventProcess producer =
-                start(log, "send", "--topic", topic, "--count", Integer.toString(MESSAGES), "--prefix", prefix)) {
+        try (EventProcess producer = start(
+                cluster, log, "send", "--topic", topic, "--count", Integer.toString(MESSAGES), "--prefix", prefix)) {
             producer.awaitSuccess(TIMEOUT);
         }
         assertEquals(List.of(), log.of("failed"));
         return log.ids("sent");
     }
 
-    private EventProcess start(EventLog log, String... arguments) {
+    private EventProcess start(LocalCluster cluster, EventLog log, String... arguments) {
         started++;
         List<String> command =
                 new ArrayList<>(List.of("node", program.resolve("client.js").toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--namesrv", cluster.spec().namesrvAddress()));
+        if (cluster.spec().security().hasUsers()) {
+            command.addAll(List.of("--user", USER.accessKey(), "--secret", USER.secretKey()));
+        }
         return EventProcess.start(command, program.resolve("node-" + started + ".log"), log);
     }
 }

@@ -58,6 +58,15 @@ final class RawConnection implements AutoCloseable {
         return new String(header, StandardCharsets.UTF_8);
     }
 
+    /** Reads until the other side has closed the connection. */
+    void awaitClosed() throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int last = 0;
+        while (last >= 0) {
+            last = readFirst(in);
+        }
+    }
+
     private static int readFirst(DataInputStream in) throws IOException {
         try {
             return in.read();

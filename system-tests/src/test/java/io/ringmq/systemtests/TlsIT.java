@@ -15,6 +15,8 @@ import io.ringmq.bench.stock.StockVersion;
 import io.ringmq.client.TlsOptions;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
+import io.ringmq.client.producer.ProducerBuilder;
+import io.ringmq.client.producer.SendException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,17 +42,7 @@ class TlsIT {
 
     @Test
     void clientsThatSpeakTlsAreServedAndOthersAreNot() throws IOException {
-        Daemon.Starting starting = OneNode.start(
-                distribution,
-                node,
-                port,
-                port + 1,
-                List.of(
-                        "autoCreateTopicEnable=true",
-                        "tlsMode=enforcing",
-                        "tlsCertificate=" + certificates.resolve("server.pem"),
-                        "tlsKey=" + certificates.resolve("server.key"),
-                        "tlsTrusted=" + certificates.resolve("authority.pem")));
+        Daemon.Starting starting = start("tlsClientCertificates=false");
         try {
             starting.awaitReady("ring-0 is led by", TIMEOUT, await);
             try (Producer producer = producer(TlsOptions.trusting(certificates.resolve("authority.pem")))) {
@@ -64,6 +56,64 @@ class TlsIT {
         } finally {
             node.stop(TIMEOUT);
         }
+    }
+
+    @Test
+    void aRefusedCertificateIsExplained() throws IOException {
+        Daemon.Starting starting = start("tlsClientCertificates=true");
+        TlsOptions trusting = TlsOptions.trusting(certificates.resolve("authority.pem"));
+        try (Producer known = producer(
+                trusting.withCertificate(certificates.resolve("client.pem"), certificates.resolve("client.key")))) {
+            starting.awaitReady("ring-0 is led by", TIMEOUT, await);
+            await.until("a send with a certificate", TIMEOUT, () -> sends(known));
+            awaitFailure(
+                    builder()
+                            .tls(trusting.withCertificate(
+                                    certificates.resolve("expired.pem"), certificates.resolve("server.key"))),
+                    "certificate");
+            await.until("the cause in the log", TIMEOUT, () -> starting.says("validity check failed"));
+            awaitFailure(
+                    builder()
+                            .tls(trusting.withCertificate(
+                                    certificates.resolve("foreign.pem"), certificates.resolve("foreign.key"))),
+                    "certificate");
+            awaitFailure(
+                    builder().tls(TlsOptions.trusting(certificates.resolve("stranger.pem"))), "certification path");
+            awaitFailure(builder(), "call tls(options)");
+        } finally {
+            node.stop(TIMEOUT);
+        }
+    }
+
+    /** On a busy machine time may be up before the cause is known. */
+    private void awaitFailure(ProducerBuilder builder, String cause) {
+        try (Producer producer = builder.timeout(Duration.ofSeconds(2)).build()) {
+            await.until(
+                    "a failure that says: " + cause,
+                    TIMEOUT,
+                    () -> assertThrows(SendException.class, () -> producer.send(Message.of("sdk", "refused")))
+                            .toString()
+                            .contains(cause));
+        }
+    }
+
+    private ProducerBuilder builder() {
+        return Producer.builder().nameservers(nameserver).group("sdk");
+    }
+
+    private Daemon.Starting start(String setting) throws IOException {
+        return OneNode.start(
+                distribution,
+                node,
+                port,
+                port + 1,
+                List.of(
+                        setting,
+                        "autoCreateTopicEnable=true",
+                        "tlsMode=enforcing",
+                        "tlsCertificate=" + certificates.resolve("server.pem"),
+                        "tlsKey=" + certificates.resolve("server.key"),
+                        "tlsTrusted=" + certificates.resolve("authority.pem")));
     }
 
     private void stockClientsSendAndRead(StockVersion version) throws IOException {
@@ -91,7 +141,7 @@ class TlsIT {
     }
 
     private Producer producer(TlsOptions tls) {
-        return Producer.builder().nameservers(nameserver).group("sdk").tls(tls).build();
+        return builder().tls(tls).build();
     }
 
     private static boolean sends(Producer producer) {

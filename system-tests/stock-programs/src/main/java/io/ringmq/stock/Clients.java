@@ -1,8 +1,14 @@
 package io.ringmq.stock;
 
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientManager;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.jspecify.annotations.Nullable;
 
 /** How every program starts its consumer. */
 final class Clients {
@@ -10,6 +16,22 @@ final class Clients {
     static final int FIRST_ANSWERS_MS = 15_000;
 
     private Clients() {}
+
+    /** The release's ACL hook for the options {@code user} and {@code secret}; null without them. */
+    static @Nullable RPCHook signer(Options options) {
+        String user = options.textOrNull("user");
+        return user == null ? null : new AclClientRPCHook(new SessionCredentials(user, options.required("secret")));
+    }
+
+    /** A push consumer that signs as {@link #signer} says, and leaves traces if the option {@code trace} is true. */
+    static DefaultMQPushConsumer pushConsumer(String group, Options options) {
+        return new DefaultMQPushConsumer(
+                group,
+                signer(options),
+                new AllocateMessageQueueAveragely(),
+                options.flag("trace"),
+                Producers.DEFAULT_TRACE_TOPIC);
+    }
 
     /**
      * Starts a client, which asks for the route of its topics. One that hears nothing for 3 s fails to start, and its program would end;

@@ -31,7 +31,7 @@ final class Producers {
         int loseEvery = options.number("lose-every", 0);
         DefaultMQProducer producer = new DefaultMQProducer(
                 options.text("group", "system-test-producer"),
-                loseEvery == 0 ? null : new LostAnswers(loseEvery),
+                loseEvery == 0 ? Clients.signer(options) : new LostAnswers(loseEvery),
                 options.flag("trace"),
                 DEFAULT_TRACE_TOPIC);
         producer.setMqClientApiTimeout(Clients.FIRST_ANSWERS_MS);

@@ -33,7 +33,7 @@ final class StockOrderlyConsumer {
     private static void work(Options options, Events events) throws Exception {
         // Read when the client's classes are loaded, and nowhere else to be set.
         System.setProperty("rocketmq.client.rebalance.waitInterval", options.text("rebalance-ms", "20000"));
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.required("group"));
+        DefaultMQPushConsumer consumer = Clients.pushConsumer(options.required("group"), options);
         consumer.setNamesrvAddr(options.required("namesrv"));
         consumer.setInstanceName(options.text("instance", consumer.getInstanceName()));
         consumer.setPollNameServerInterval(options.number("poll-ms", consumer.getPollNameServerInterval()));

@@ -28,7 +28,7 @@ final class StockPopConsumer {
     }
 
     private static void work(Options options, Events events) throws Exception {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.required("group"));
+        DefaultMQPushConsumer consumer = Clients.pushConsumer(options.required("group"), options);
         consumer.setNamesrvAddr(options.required("namesrv"));
         consumer.setInstanceName(options.text("instance", consumer.getInstanceName()));
         consumer.setPollNameServerInterval(options.number("poll-ms", consumer.getPollNameServerInterval()));

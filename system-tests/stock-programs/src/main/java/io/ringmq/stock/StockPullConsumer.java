@@ -37,7 +37,7 @@ final class StockPullConsumer {
     }
 
     private static void work(Options options, Events events) throws Exception {
-        DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(options.required("group"));
+        DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(options.required("group"), Clients.signer(options));
         consumer.setNamesrvAddr(options.required("namesrv"));
         if (options.textOrNull("sql") != null) {
             consumer.setRegisterTopics(Set.of(options.required("topic")));

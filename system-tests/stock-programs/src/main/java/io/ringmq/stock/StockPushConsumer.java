@@ -29,8 +29,7 @@ final class StockPushConsumer {
     }
 
     private static void work(Options options, Events events) throws Exception {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(
-                options.required("group"), options.flag("trace"), Producers.DEFAULT_TRACE_TOPIC);
+        DefaultMQPushConsumer consumer = Clients.pushConsumer(options.required("group"), options);
         consumer.setNamesrvAddr(options.required("namesrv"));
         consumer.setInstanceName(options.text("instance", consumer.getInstanceName()));
         consumer.setPollNameServerInterval(options.number("poll-ms", consumer.getPollNameServerInterval()));

@@ -40,7 +40,7 @@ final class StockReplier {
     private static void work(Options options, Events events) throws Exception {
         DefaultMQProducer producer = Producers.start(options);
         StockReplier replier = new StockReplier(producer, events);
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.text("consumer-group", "repliers"));
+        DefaultMQPushConsumer consumer = Clients.pushConsumer(options.text("consumer-group", "repliers"), options);
         consumer.setNamesrvAddr(options.required("namesrv"));
         consumer.setPollNameServerInterval(options.number("poll-ms", consumer.getPollNameServerInterval()));
         consumer.setHeartbeatBrokerInterval(options.number("heartbeat-ms", HEARTBEAT_MS));

@@ -36,7 +36,7 @@ final class StockTransactionProducer implements TransactionListener {
     }
 
     private static void work(Options options, Events events) throws Exception {
-        TransactionMQProducer producer = new TransactionMQProducer(options.required("group"));
+        TransactionMQProducer producer = new TransactionMQProducer(options.required("group"), Clients.signer(options));
         producer.setTransactionListener(new StockTransactionProducer(events));
         Producers.start(producer, options);
         events.emit("ready");

@@ -81,8 +81,9 @@ final class StockWays {
 
     private DefaultMQProducer start(Way way) throws Exception {
         String group = options.text("prefix", "ways") + "-" + way;
-        DefaultMQProducer producer =
-                way == Way.TRANSACTION ? new TransactionMQProducer(group) : new DefaultMQProducer(group);
+        DefaultMQProducer producer = way == Way.TRANSACTION
+                ? new TransactionMQProducer(group, Clients.signer(options))
+                : new DefaultMQProducer(group, Clients.signer(options));
         if (producer instanceof TransactionMQProducer transactional) {
             transactional.setTransactionListener(new Committing());
         }

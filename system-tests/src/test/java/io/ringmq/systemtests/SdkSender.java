@@ -1,0 +1,62 @@
+package io.ringmq.systemtests;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.ringmq.bench.process.Await;
+import io.ringmq.client.producer.Message;
+import io.ringmq.client.producer.Producer;
+import io.ringmq.client.producer.ProducerBuilder;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Sends with the SDK until it is closed. A send that fails ends it, and fails whoever waits for it or closes it. */
+final class SdkSender implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration SEND_EVERY = Duration.ofMillis(20);
+    private static final int SOME = 50;
+
+    private final Await await;
+    private final AtomicBoolean enough = new AtomicBoolean();
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> work;
+
+    /** @param prefix of the texts, which go on with a number */
+    SdkSender(Await await, String topic, String prefix, ProducerBuilder builder) {
+        this.await = await;
+        work = CompletableFuture.runAsync(
+                () -> send(topic, prefix, builder), task -> new Thread(task, prefix + "sender").start());
+        awaitMore();
+    }
+
+    private void send(String topic, String prefix, ProducerBuilder builder) {
+        try (Producer producer = builder.build()) {
+            while (!enough.get()) {
+                String text = prefix + acknowledged.size();
+                producer.send(Message.of(topic, text));
+                acknowledged.add(text);
+                await.pause(SEND_EVERY);
+            }
+        }
+    }
+
+    void awaitMore() {
+        int before = acknowledged.size();
+        await.until("more messages", TIMEOUT, () -> work.isDone() || acknowledged.size() > before + SOME);
+        assertFalse(work.isDone(), work::toString);
+    }
+
+    /** Stops, and returns the texts that were acknowledged. */
+    Set<String> end() {
+        enough.set(true);
+        work.join();
+        return acknowledged;
+    }
+
+    @Override
+    public void close() {
+        end();
+    }
+}
