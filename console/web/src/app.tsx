@@ -148,31 +148,33 @@ function Shell({ children }: { children: Children }) {
   const section = SECTIONS.find((each) => each.path === (path[0] ?? ""));
   return (
     <div class="shell">
-      <header class="sidebar">
-        <button type="button" class="skip" onClick={() => main.current?.focus()}>
-          {t("Skip to the content")}
-        </button>
-        <Brand />
-        <nav aria-label={t("Pages")}>
-          {SECTIONS.map((each) => (
-            <a key={each.path} href={href([each.path])} aria-current={each === section ? "page" : undefined}>
-              <each.Icon />
-              {t(each.title)}
-            </a>
-          ))}
-        </nav>
-        <div class="tools">
-          <button type="button" onClick={() => setPaused(!paused)}>
-            {paused ? <Play /> : <Pause />}
-            {t(paused ? "Resume updates" : "Pause updates")}
+      <header>
+        <div class="sidebar">
+          <button type="button" class="skip" onClick={() => main.current?.focus()}>
+            {t("Skip to the content")}
           </button>
-          {children}
-        </div>
-        <div class="identity">
-          <p>
-            <strong>{user}</strong> {!mayChange && !mayOperate && <Badge tone="neutral">{t("Read-only")}</Badge>}
-          </p>
-          <small>{t("{cluster}, from {node}", { cluster, node })}</small>
+          <Brand />
+          <nav aria-label={t("Pages")}>
+            {SECTIONS.map((each) => (
+              <a key={each.path} href={href([each.path])} aria-current={each === section ? "page" : undefined}>
+                <each.Icon />
+                {t(each.title)}
+              </a>
+            ))}
+          </nav>
+          <div class="tools">
+            <button type="button" onClick={() => setPaused(!paused)}>
+              {paused ? <Play /> : <Pause />}
+              {t(paused ? "Resume updates" : "Pause updates")}
+            </button>
+            {children}
+          </div>
+          <div class="identity">
+            <p>
+              <strong>{user}</strong> {!mayChange && !mayOperate && <Badge tone="neutral">{t("Read-only")}</Badge>}
+            </p>
+            <small>{t("{cluster}, from {node}", { cluster, node })}</small>
+          </div>
         </div>
       </header>
       <main ref={main} tabIndex={-1}>

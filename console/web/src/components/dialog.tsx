@@ -65,7 +65,16 @@ export function Commit({
       <Problem error={state.error} />
       <Buttons close={state.running || state.result ? "Close" : "Cancel"}>
         {!state.result && (
-          <button type="button" class="primary" disabled={disabled || state.running} onClick={onClick}>
+          <button
+            type="button"
+            class="primary"
+            disabled={disabled || state.running}
+            onClick={({ currentTarget }) => {
+              // This button is about to go; the focus stays in the dialog.
+              (currentTarget.previousElementSibling as HTMLElement).focus();
+              onClick();
+            }}
+          >
             {t(label)}
           </button>
         )}

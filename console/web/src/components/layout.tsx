@@ -113,12 +113,11 @@ export function Loaded<T>({ from, children }: { from: Resource<T>; children: (da
         </Notice>
       ) : null}
       {answer.missing.length > 0 && (
-        <Notice tone="warn" role="status">
-          <strong>{t("Something is missing here.")}</strong>
-          {answer.missing.map((text) => (
-            <p key={text.text}>{say(text)}</p>
-          ))}
-        </Notice>
+        <div class="inset">
+          <Notice tone="warn" role="status">
+            <strong>{t("Something is missing here.")}</strong> {answer.missing.map(say).join(" · ")}
+          </Notice>
+        </div>
       )}
       <div class={error ? "stack stale" : "stack"} aria-busy={loading}>
         {children(answer.data, answer.at)}

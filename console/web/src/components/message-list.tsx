@@ -28,18 +28,18 @@ export function MessageTable({
       empty={empty}
       columns={[
         column("Stored", ({ topic, ring, position, storedAt }) => (
-          <a class="clipped" href={href(["messages", topic], { ring, position })}>
+          <a class="unbroken" href={href(["messages", topic], { ring, position })}>
             {instant(storedAt)}
           </a>
         )),
         column("Queue", ({ ring, queue }) => (
-          <span class="clipped">
+          <span class="unbroken">
             {ring} / {queue}
           </span>
         )),
         figure("Offset", (message) => message.offset),
-        column("Tag", ({ tag }) => <span class="clipped">{tag}</span>),
-        column("Keys", ({ keys }) => <span class="clipped">{keys.join(" ")}</span>),
+        column("Tag", ({ tag }) => <span class="clipped short">{tag}</span>),
+        column("Keys", ({ keys }) => <span class="clipped short">{keys.join(" ")}</span>),
         column("Body", ({ body }) =>
           body.text === null ? (
             <Badge tone="neutral">{t(body.compressed ? "Compressed" : "Binary")}</Badge>

@@ -20,19 +20,19 @@ export function OverviewPage() {
         {overview.answer && <small>{t("As of {time}", { time: clock(overview.answer.at) })}</small>}
       </Heading>
       <Loaded from={overview}>
-        {(data) => (
+        {(data, at) => (
           <>
-            <Notice tone={overview.error ? "neutral" : TONES[data.health]} role="status">
-              <h2>{overview.error ? t("The state of the cluster is unknown.") : say(data.verdict)}</h2>
-            </Notice>
-            {data.attention.length > 0 && (
-              <Card title={t("Needs attention")}>
+            <Notice tone={overview.error ? "neutral" : TONES[data.health]}>
+              <h2 aria-live="polite">
+                {overview.error ? t("The state of the cluster is unknown.") : say(data.verdict)}
+              </h2>
+              <div class="inset">
                 <Findings findings={data.attention} linked />
-              </Card>
-            )}
+              </div>
+            </Notice>
             <Figures {...data} />
             <div class="columns">
-              <History {...data} />
+              <History history={[...data.history.filter((sample) => sample.at < at), { ...data, at }]} />
             </div>
             <div class="columns">
               <Laggards {...data} />
@@ -72,7 +72,7 @@ function Figures(data: Overview) {
   );
 }
 
-function History({ history }: Overview) {
+function History({ history }: Pick<Overview, "history">) {
   const samples = history.flatMap((sample, n) => {
     const gap = { at: sample.at - 1, inPerSecond: null, outPerSecond: null, lag: null };
     return sample.at - (history[n - 1] ?? sample).at > GAP_MS ? [gap, sample] : [sample];

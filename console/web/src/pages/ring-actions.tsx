@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { send } from "../api/client";
 import { EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
 import type { Outcome, Restart, Ring } from "../api/types";
@@ -126,51 +126,55 @@ const STATES: Record<State, [Tone, Phrase]> = {
 
 const StateBadge = ({ state }: { state: State }) => <Badge tone={STATES[state][0]}>{t(STATES[state][1])}</Badge>;
 
-/** The last rolling restart that this node ran, if any. */
+/** The last rolling restart that this node ran, if any. One that was over before the page opened stands at its end. */
 export function RestartProgress() {
   const restart = useApi<Restart | null>("actions/rolling-restart", {}, EVERY_MS.figures).answer?.data;
   const { mayOperate } = useSession();
   const cancel = useAction();
+  const watched = useRef(false);
   if (!restart) return null;
+  watched.current ||= restart.state === "running" || restart.state === "failed";
   const { state, nodes, error, log, startedAt } = restart;
   return (
-    <Card
-      title={t("Rolling restart")}
-      aside={
-        <>
-          <small>{dateTime(startedAt)}</small>
-          <span role="status">
-            <StateBadge state={state} />
-          </span>
-          {mayOperate && state === "running" && (
-            <button type="button" onClick={() => cancel.run(() => send("DELETE", "actions/rolling-restart"))}>
-              {t("Stop the restart")}
-            </button>
-          )}
-        </>
-      }
-    >
-      {state === "running" && (
-        <progress
-          aria-label={t("Rolling restart")}
-          max={nodes.length}
-          value={nodes.filter((node) => node.state === "done").length}
-        />
-      )}
-      {state !== "done" && (
-        <ol class="steps" aria-live="polite">
-          {nodes.map((step) => (
-            <li key={step.node}>
-              {step.node} <StateBadge state={step.state} />
-            </li>
-          ))}
-        </ol>
-      )}
-      <Problem error={cancel.error ?? (error && say(error))} />
-      <details>
-        <summary>{t("Log")}</summary>
-        <pre lang="en">{log.map(({ at, line }) => `${clock(at)}  ${line}`).join("\n")}</pre>
-      </details>
-    </Card>
+    <div class={watched.current ? undefined : "last"}>
+      <Card
+        title={t("Rolling restart")}
+        aside={
+          <>
+            <small>{dateTime(startedAt)}</small>
+            <span role="status">
+              <StateBadge state={state} />
+            </span>
+            {mayOperate && state === "running" && (
+              <button type="button" onClick={() => cancel.run(() => send("DELETE", "actions/rolling-restart"))}>
+                {t("Stop the restart")}
+              </button>
+            )}
+          </>
+        }
+      >
+        {state === "running" && (
+          <progress
+            aria-label={t("Rolling restart")}
+            max={nodes.length}
+            value={nodes.filter((node) => node.state === "done").length}
+          />
+        )}
+        {state !== "done" && (
+          <ol class="steps" aria-live="polite">
+            {nodes.map((step) => (
+              <li key={step.node}>
+                {step.node} <StateBadge state={step.state} />
+              </li>
+            ))}
+          </ol>
+        )}
+        <Problem error={cancel.error ?? (error && say(error))} />
+        <details>
+          <summary>{t("Log")}</summary>
+          <pre lang="en">{log.map(({ at, line }) => `${clock(at)}  ${line}`).join("\n")}</pre>
+        </details>
+      </Card>
+    </div>
   );
 }

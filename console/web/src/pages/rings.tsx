@@ -72,12 +72,12 @@ function Zones({ zones, nodes, open }: Rings & { open: OpenDialog }) {
     <Card title={t("Nodes by zone")}>
       <div class="zones">
         {zones.map(({ name, nodes: members, ifLost }) => (
-          <div key={name ?? ""} class="zone stack">
+          <div key={name ?? ""} class="zone stack" style={{ flex: `${members.length} 1 ${members.length * 19}rem` }}>
             <div class="row spread">
               <h3>{name ?? t("No zone known")}</h3>
               {name !== null && <IfLost title={t("If zone {name} is lost", { name })} loss={ifLost} open={open} />}
             </div>
-            <div class="zones">
+            <div class="nodes">
               {nodes
                 .filter((node) => members.includes(node.id))
                 .map((node) => (
