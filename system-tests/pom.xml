@@ -19,6 +19,16 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>1.64.0</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>4.11.3</version><scope>test</scope>
+      <!-- Testcontainers brings the versions that it needs. -->
+      <exclusions>
+        <exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion>
+        <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
+        <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- Started as processes, so not on the class path: named only to be built before. -->
     <dependency>
       <groupId>io.ringmq</groupId><artifactId>ringmq-broker</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
