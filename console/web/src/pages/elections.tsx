@@ -48,7 +48,10 @@ function TimeLine({ elections, replicas, leader, now }: Ring & { now: number }) 
   const terms = elections.map((election) => ({ ...election, vacantFrom: election.at - (election.leaderlessMs ?? 0) }));
   const start = Math.min(...terms.map((term) => term.vacantFrom));
   const width = (ms: number) => `${(100 * Math.max(0, ms)) / Math.max(1, now - start)}%`;
-  const place = (from: number, to: number) => ({ left: width(from - start), width: width(to - from) });
+  const place = (from: number, to: number) => ({
+    left: `min(${width(from - start)}, 100% - 3px)`,
+    width: width(to - from),
+  });
   const nodes = new Set([...replicas.map((replica) => replica.node), ...terms.map((term) => term.leader)]);
   return (
     <div class="lanes" aria-hidden="true">
