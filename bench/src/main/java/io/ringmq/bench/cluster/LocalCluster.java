@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One nameserver and three brokers as processes of their own. They outlive this object: any number of programs may open
@@ -202,7 +203,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** What the JVM of every broker is started with. */
     public List<String> brokerJvmOptions() {
-        return List.of(
+        Stream<String> own = Stream.of(
                 "-Xms" + spec.heap(),
                 "-Xmx" + spec.heap(),
                 "-XX:+UseG1GC",
@@ -212,6 +213,7 @@ public final class LocalCluster implements AutoCloseable {
                 // The sampling of buffers for leaks costs some 3 % of the client threads; tests keep it on.
                 "-Dio.netty.leakDetection.level=disabled",
                 "-Djdk.serialFilter=!*");
+        return Stream.concat(distribution.brokerFlags().stream(), own).toList();
     }
 
     public ClusterSpec spec() {

@@ -3,6 +3,7 @@ package io.ringmq.bench.process;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,19 @@ public record Distribution(Path home) {
 
     public String broker() {
         return moduleClassPath("broker");
+    }
+
+    /** The options that {@code scripts/broker} and the packages give the JVM before all others. */
+    public List<String> brokerFlags() {
+        try (Stream<String> lines = Files.lines(home.resolve("scripts/lib/broker.flags"))) {
+            return lines.filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(flag -> "-XX:" + flag)
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of(); // a checkout of release 0.1.0
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What makes the start of a broker's JVM quicker, as {@code scripts/broker} does: only what the build has made. */
