@@ -1,9 +1,13 @@
 package io.ringmq.broker.config;
 
 import io.ringmq.remoting.settings.WrittenValue;
-import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +50,24 @@ public record EffectiveSetting(
         if (value instanceof Long bytes && bytes != Long.MAX_VALUE) {
             return ByteSize.format(bytes);
         }
-        return value instanceof String || value instanceof Integer || value instanceof Boolean || value instanceof Path
-                ? value.toString()
-                : WrittenValue.plain(text);
+        if (value instanceof Collection<?> items) {
+            Stream<String> parts = items.stream().map(EffectiveSetting::item);
+            return (items instanceof Set ? parts.sorted() : parts).collect(Collectors.joining(";"));
+        }
+        // A word such as none, auto or unlimited, or a port.
+        boolean word =
+                value instanceof Optional || value instanceof OptionalInt || value instanceof Long || value.equals("");
+        return word ? WrittenValue.plain(text).toLowerCase(Locale.ROOT) : item(value);
+    }
+
+    private static String item(Object value) {
+        if (value instanceof Member member) {
+            return member.nodeId() + "=" + member.host() + ":" + member.port();
+        }
+        if (value instanceof RingEndpoint ring) {
+            return ring.name() + ":" + ring.port();
+        }
+        return value instanceof Enum<?> constant ? constant.name().toLowerCase(Locale.ROOT) : value.toString();
     }
 
     /** Whether nodes are expected to differ in it. */

@@ -48,12 +48,13 @@ final class Keys {
             "a directory",
             "Holds the logs and states of all rings of the node. Never share it between nodes.",
             WrittenValue::path);
-    static final Key<String> BIND_ADDRESS = Key.text(
+    static final Key<String> BIND_ADDRESS = Key.plain(
             "bindAddress",
             "127.0.0.1",
             "an address of this host",
             "Where the client ports and the Raft port listen; 0.0.0.0 is every address of the host. The default keeps an"
-                    + " unconfigured node off the network, and is refused if members has the node on it.");
+                    + " unconfigured node off the network, and is refused if members has the node on it.",
+            text -> text.equals("*") ? "0.0.0.0" : text);
     static final Key<String> ADVERTISED_ADDRESS = Key.text(
             "advertisedAddress",
             "auto",

@@ -38,7 +38,7 @@ public record NetworkSettings(
         boolean isGiven = !advertised.equalsIgnoreCase("auto") && !isWildcard(advertised);
         TlsSettings.Mode mode = values.get(Keys.TLS_MODE);
         return new NetworkSettings(
-                bind.equals("*") ? "0.0.0.0" : bind,
+                bind,
                 isGiven ? advertised : reachable(bind, self),
                 values.get(Keys.IO_THREADS),
                 values.get(Keys.WORKER_THREADS),
