@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.ClusterView;
 import io.ringmq.bench.cluster.LocalCluster;
@@ -292,7 +292,7 @@ class MonitoringIT {
         private List<String> causes() {
             try (AdminClient admin = cluster.admin()) {
                 return admin.look().stream()
-                        .flatMap(Ring::statuses)
+                        .flatMap(RingStatus::statuses)
                         .flatMap(status -> Objects.requireNonNull(status.timings()).elections().stream())
                         .map(ReplicaTimings.Election::cause)
                         .toList();

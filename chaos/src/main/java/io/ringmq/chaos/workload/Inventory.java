@@ -3,7 +3,7 @@ package io.ringmq.chaos.workload;
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.LocalCluster;
 import io.ringmq.bench.process.AwaitException;
@@ -43,13 +43,13 @@ final class Inventory {
         }
     }
 
-    private Ring equallyFar(AdminClient admin, String name) {
+    private RingStatus equallyFar(AdminClient admin, String name) {
         AtomicReference<String> last = new AtomicReference<>("");
-        AtomicReference<Ring> found = new AtomicReference<>();
+        AtomicReference<RingStatus> found = new AtomicReference<>();
         try {
             cluster.await().until("all replicas of " + name + " to be equally far", CATCH_UP_TIMEOUT, () -> {
                 try {
-                    Ring ring = admin.ring(name);
+                    RingStatus ring = admin.ring(name);
                     last.set(ring.toString());
                     found.set(ring);
                     return isEquallyFar(ring);
@@ -64,7 +64,7 @@ final class Inventory {
         return Objects.requireNonNull(found.get());
     }
 
-    private static boolean isEquallyFar(Ring ring) {
+    private static boolean isEquallyFar(RingStatus ring) {
         return ring.isHealthy()
                 && ring.statuses().count() == ClusterSpec.NODES
                 && ring.statuses()
@@ -79,7 +79,7 @@ final class Inventory {
                         == 1;
     }
 
-    private void take(Ring ring) {
+    private void take(RingStatus ring) {
         long from = ring.statuses()
                 .mapToLong(status -> status.log().startOffset())
                 .max()

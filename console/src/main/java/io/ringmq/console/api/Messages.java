@@ -1,6 +1,6 @@
 package io.ringmq.console.api;
 
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.Inquiry;
 import io.ringmq.console.cluster.Reply;
@@ -288,7 +288,7 @@ final class Messages {
                 Logged.class,
                 "message",
                 query.topic() + "@" + query.position());
-        Ring ring = topology.ring(given.text("ring"));
+        RingStatus ring = topology.ring(given.text("ring"));
         return new Located(
                 logged.message(),
                 logged.logIndex(),
@@ -299,7 +299,7 @@ final class Messages {
     }
 
     /** An entry at that index is this one only if it is committed there, or the leader has matched it. */
-    private static Copy copy(Ring ring, String member, Identity node, Logged logged) {
+    private static Copy copy(RingStatus ring, String member, Identity node, Logged logged) {
         LogView log = Topology.status(ring, member).map(ReplicaStatusBody::log).orElse(null);
         if (log == null) {
             return new Copy(node.id(), node.zone(), null, null);

@@ -2,7 +2,7 @@ package io.ringmq.console.api;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.Node;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Downtime;
 import io.ringmq.admin.plan.Rebalance;
 import io.ringmq.console.cluster.ApiException;
@@ -39,7 +39,7 @@ final class RingActions {
 
     Outcome transfer(Inquiry inquiry, Parameters given) {
         Topology topology = inquiry.replicas(0);
-        Ring ring = topology.ring(given.text("ring"));
+        RingStatus ring = topology.ring(given.text("ring"));
         String to = given.text("to");
         String target = member(topology, topology.membersOf(ring), to);
         if (ring.leader().isEmpty()) {

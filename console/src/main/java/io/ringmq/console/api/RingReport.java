@@ -1,7 +1,7 @@
 package io.ringmq.console.api;
 
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Downtime;
 import io.ringmq.console.api.Finding.Health;
 import io.ringmq.console.api.Finding.Severity;
@@ -120,7 +120,7 @@ final class RingReport {
                 known(node.map(NodeView::freeDiskBytes)),
                 topology.rings().stream()
                         .filter(ring -> leads(ring, member))
-                        .map(Ring::name)
+                        .map(RingStatus::name)
                         .toList(),
                 loss(List.of(member)));
     }
@@ -128,7 +128,7 @@ final class RingReport {
     private Loss loss(List<String> lost) {
         List<Text> effects = new ArrayList<>();
         Set<Phrase> fates = EnumSet.noneOf(Phrase.class);
-        for (Ring ring : topology.rings()) {
+        for (RingStatus ring : topology.rings()) {
             List<String> voters = topology.votersOf(ring);
             if (isOpaque(ring) || !Collections.disjoint(voters, lost)) {
                 List<String> left =
@@ -143,7 +143,7 @@ final class RingReport {
                 : new Loss(fates.contains(Phrase.LOSS_UNKNOWN) ? null : true, effects);
     }
 
-    private Phrase fate(Ring ring, List<String> left) {
+    private Phrase fate(RingStatus ring, List<String> left) {
         if (isOpaque(ring)) {
             return Phrase.LOSS_UNKNOWN;
         }
@@ -160,7 +160,7 @@ final class RingReport {
     }
 
     /** Whether the ring may well work, but this node cannot tell. */
-    private boolean isOpaque(Ring ring) {
+    private boolean isOpaque(RingStatus ring) {
         boolean unlisted = topology.nameserverProblem() != null
                 && ring.replicas().size() < topology.votersOf(ring).size();
         return ring.leader().isEmpty()
@@ -169,7 +169,7 @@ final class RingReport {
                         || ring.replicas().stream().anyMatch(Replica::locksOut));
     }
 
-    private Stream<String> working(Ring ring) {
+    private Stream<String> working(RingStatus ring) {
         return topology.votersOf(ring).stream()
                 .filter(voter -> Topology.status(ring, voter)
                                 .filter(status -> status.failure() == null)
@@ -177,7 +177,7 @@ final class RingReport {
                         && peer(ring, voter).filter(Downtime::isAway).isEmpty());
     }
 
-    private RingRow ring(Ring ring) {
+    private RingRow ring(RingStatus ring) {
         Optional<ReplicaStatusBody> leader = ring.leader().map(Replica::status);
         List<Finding> findings = isOpaque(ring) ? List.of() : findings(ring);
         List<ReplicaRow> replicas = topology.membersOf(ring).stream()
@@ -198,14 +198,14 @@ final class RingReport {
     }
 
     /** The one that lacks most. */
-    private Optional<String> slowestVoter(Ring ring) {
+    private Optional<String> slowestVoter(RingStatus ring) {
         return ring.leadersView().peers().stream()
                 .filter(peer -> peer.voter() && (peer.lagEntries() > 0 || Downtime.isAway(peer)))
                 .max(Comparator.comparing(Downtime::isAway).thenComparingLong(PeerView::lagBytes))
                 .map(peer -> id(peer.address()));
     }
 
-    private List<Finding> findings(Ring ring) {
+    private List<Finding> findings(RingStatus ring) {
         List<Finding> findings = new ArrayList<>();
         outage(ring).ifPresent(text -> findings.add(new Finding(Severity.CRITICAL, text, "ring", ring.name())));
         for (String member : topology.membersOf(ring)) {
@@ -220,7 +220,7 @@ final class RingReport {
     }
 
     /** A voter that only this node cannot reach still counts, if the leader hears it. */
-    private Optional<Text> outage(Ring ring) {
+    private Optional<Text> outage(RingStatus ring) {
         int voters = topology.votersOf(ring).size();
         long up = ring.leader().isEmpty()
                 ? working(ring).count()
@@ -237,7 +237,7 @@ final class RingReport {
     }
 
     /** What is wrong with a member; empty if it is up and has caught up. */
-    Optional<Text> trouble(Ring ring, String member) {
+    Optional<Text> trouble(RingStatus ring, String member) {
         ReplicaStatusBody status = Topology.status(ring, member).orElse(null);
         if (status == null) {
             return Optional.of(Phrase.NODE_DOWN.with(id(member)));
@@ -252,7 +252,7 @@ final class RingReport {
                         .map(behind -> Phrase.REPLICA_BEHIND.with(id(member), behind.lagEntries(), ring.name())));
     }
 
-    private ReplicaRow replica(Ring ring, String member) {
+    private ReplicaRow replica(RingStatus ring, String member) {
         Optional<ReplicaStatusBody> status = Topology.status(ring, member);
         Optional<RaftView> raft = status.map(ReplicaStatusBody::raft);
         Optional<LogView> log = status.map(ReplicaStatusBody::log);
@@ -283,7 +283,7 @@ final class RingReport {
     }
 
     /** Each replica tells what it has seen since its start. The winner knows best, then whoever has run longest. */
-    private List<ElectionRow> elections(Ring ring) {
+    private List<ElectionRow> elections(RingStatus ring) {
         Map<Long, ElectionRow> byTerm = new TreeMap<>(Comparator.reverseOrder());
         ring.statuses()
                 .sorted(Comparator.comparingLong(status -> status.node().startedMs()))
@@ -306,11 +306,11 @@ final class RingReport {
         return topology.at(address).id();
     }
 
-    private static boolean leads(Ring ring, String member) {
+    private static boolean leads(RingStatus ring, String member) {
         return ring.leader().isPresent() && ring.leadersView().self().equals(member);
     }
 
-    private static Optional<PeerView> peer(Ring ring, String member) {
+    private static Optional<PeerView> peer(RingStatus ring, String member) {
         return ring.leader().flatMap(leader -> ring.peer(member));
     }
 

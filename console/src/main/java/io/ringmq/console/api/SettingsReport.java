@@ -1,6 +1,6 @@
 package io.ringmq.console.api;
 
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Inquiry;
 import io.ringmq.console.cluster.Topology;
 import io.ringmq.console.inspect.Reports.Configuration;
@@ -29,7 +29,7 @@ record SettingsReport(String ring, List<String> rings, Set<String> nodes, List<S
 
     static SettingsReport of(Inquiry inquiry, Parameters given) {
         Topology topology = inquiry.replicas(RingReport.MAX_AGE_MS);
-        Ring ring = topology.ring(given.text("ring", inquiry.ringNames().get(0)));
+        RingStatus ring = topology.ring(given.text("ring", inquiry.ringNames().get(0)));
         Set<String> nodes = new TreeSet<>();
         topology.membersOf(ring).forEach(member -> nodes.add(topology.at(member).id()));
         Map<String, Map<String, Configured>> byKey = new LinkedHashMap<>();

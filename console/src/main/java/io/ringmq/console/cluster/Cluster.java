@@ -2,7 +2,7 @@ package io.ringmq.console.cluster;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Topology.Identity;
 import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.body.ReplicaStatusBody;
@@ -132,9 +132,9 @@ public final class Cluster {
         addresses(registered, before)
                 .forEach((ring, addresses) ->
                         asked.put(ring, addresses.stream().map(this::status).toList()));
-        List<Ring> rings = new ArrayList<>();
-        asked.forEach((ring, replicas) -> rings.add(
-                new Ring(ring, replicas.stream().map(CompletableFuture::join).toList())));
+        List<RingStatus> rings = new ArrayList<>();
+        asked.forEach((ring, replicas) -> rings.add(new RingStatus(
+                ring, replicas.stream().map(CompletableFuture::join).toList())));
         Map<String, List<String>> voters = new HashMap<>();
         rings.forEach(ring -> voters.put(ring.name(), voters(ring).orElse(before.votersOf(ring))));
         return new Topology(
@@ -176,7 +176,7 @@ public final class Cluster {
         home.rings().forEach((ring, address) -> ofRing.apply(ring).add(address));
         registered.forEach(ring ->
                 ofRing.apply(ring.brokerName()).addAll(ring.brokerAddrs().values()));
-        for (Ring ring : before.rings()) {
+        for (RingStatus ring : before.rings()) {
             ring.replicas().stream()
                     .filter(replica -> replica.status() != null || registered.isEmpty())
                     .forEach(replica -> ofRing.apply(ring.name()).add(replica.address()));
@@ -202,7 +202,7 @@ public final class Cluster {
                 .exceptionally(malformed -> new Replica(address, null, malformed.getMessage()));
     }
 
-    private static Optional<List<String>> voters(Ring ring) {
+    private static Optional<List<String>> voters(RingStatus ring) {
         return ring.statuses()
                 .filter(status -> !status.raft().members().isEmpty())
                 .max(Comparator.comparingLong(status -> status.log().committedIndex()))
@@ -210,12 +210,12 @@ public final class Cluster {
     }
 
     /** Where replicas refuse to tell, the nameserver's word counts. */
-    private static Map<String, String> leaders(List<Ring> rings, List<BrokerData> registered) {
+    private static Map<String, String> leaders(List<RingStatus> rings, List<BrokerData> registered) {
         Map<String, String> leaders = new HashMap<>();
         Set<String> masters = registered.stream()
                 .map(ring -> ring.brokerAddrs().getOrDefault(0L, ""))
                 .collect(Collectors.toSet());
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             ring.leader()
                     .or(() -> ring.replicas().stream()
                             .filter(replica -> replica.locksOut() && masters.contains(replica.address()))
@@ -225,7 +225,7 @@ public final class Cluster {
         return leaders;
     }
 
-    private Map<String, Identity> identities(List<Ring> rings, Topology before) {
+    private Map<String, Identity> identities(List<RingStatus> rings, Topology before) {
         Map<String, Identity> identities =
                 new HashMap<>(before.identities().size() < MAX_IDENTITIES ? before.identities() : Map.of());
         home.members().forEach((address, id) -> identities.putIfAbsent(address, new Identity(id, null)));

@@ -1,7 +1,7 @@
 package io.ringmq.console.cluster;
 
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.console.inspect.Json;
 import io.ringmq.remoting.protocol.Command;
@@ -63,7 +63,7 @@ public final class Inquiry {
     }
 
     public List<String> ringNames() {
-        return topology().rings().stream().map(Ring::name).toList();
+        return topology().rings().stream().map(RingStatus::name).toList();
     }
 
     /** Asks the leader of every ring the same; see {@link #leaders(Collection, Function, Function)}. */
@@ -109,7 +109,7 @@ public final class Inquiry {
     }
 
     /** Asks every replica of some rings that is alive. Returns the answers by client address. */
-    public <T> Map<String, T> everyReplica(List<Ring> rings, int code, Class<T> answer) {
+    public <T> Map<String, T> everyReplica(List<RingStatus> rings, int code, Class<T> answer) {
         Map<String, CompletableFuture<Reply>> asked = new TreeMap<>();
         rings.stream()
                 .flatMap(ring -> ring.replicas().stream())

@@ -1,6 +1,6 @@
 package io.ringmq.console.cluster;
 
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import java.util.Comparator;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param nameserverProblem why no nameserver told the rings, which are then those that were known before; else null
  */
 public record Topology(
-        List<Ring> rings,
+        List<RingStatus> rings,
         Map<String, List<String>> voters,
         Map<String, String> leaders,
         Map<String, Identity> identities,
@@ -35,19 +35,19 @@ public record Topology(
         return identities.getOrDefault(address, new Identity(address, null));
     }
 
-    public Ring ring(String name) {
+    public RingStatus ring(String name) {
         return rings.stream()
                 .filter(ring -> ring.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> ApiException.notFound("ring", name));
     }
 
-    public List<String> votersOf(Ring ring) {
+    public List<String> votersOf(RingStatus ring) {
         return voters.getOrDefault(ring.name(), List.of());
     }
 
     /** Raft addresses of the voters and learners of a ring, in the order of their node ids. */
-    public List<String> membersOf(Ring ring) {
+    public List<String> membersOf(RingStatus ring) {
         Set<String> members = new HashSet<>(votersOf(ring));
         if (ring.leader().isPresent()) {
             ring.leadersView().peers().forEach(peer -> members.add(peer.address()));
@@ -67,7 +67,7 @@ public record Topology(
     }
 
     /** What a member says of itself in a ring; empty if it does not answer. */
-    public static Optional<ReplicaStatusBody> status(Ring ring, String raftAddress) {
+    public static Optional<ReplicaStatusBody> status(RingStatus ring, String raftAddress) {
         return ring.statuses()
                 .filter(status -> status.raft().self().equals(raftAddress))
                 .findFirst();
@@ -76,7 +76,7 @@ public record Topology(
     /** A text for each node whose status is missing. */
     public List<Text> silentNodes() {
         Map<String, String> problems = new TreeMap<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             ring.replicas().stream()
                     .filter(replica -> replica.status() == null)
                     .forEach(replica ->

@@ -113,9 +113,9 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws AdminException also if all nodes that answer refuse this operator
      */
-    public List<Ring> rings() {
-        List<Ring> rings = look();
-        if (rings.stream().flatMap(Ring::statuses).findAny().isEmpty()) {
+    public List<RingStatus> rings() {
+        List<RingStatus> rings = look();
+        if (rings.stream().flatMap(RingStatus::statuses).findAny().isEmpty()) {
             rings.stream()
                     .flatMap(ring -> ring.lockedOut().stream())
                     .findFirst()
@@ -131,12 +131,12 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws AdminException if no nameserver answers, or none knows a ring
      */
-    public List<Ring> look() {
+    public List<RingStatus> look() {
         Map<String, BrokerData> brokers = brokers();
         Map<String, Map<String, CompletableFuture<Command>>> asked = new TreeMap<>();
         brokers.forEach((ring, data) -> asked.put(ring, ask(data)));
-        List<Ring> rings = new ArrayList<>();
-        asked.forEach((ring, replicas) -> rings.add(new Ring(ring, answers(replicas))));
+        List<RingStatus> rings = new ArrayList<>();
+        asked.forEach((ring, replicas) -> rings.add(new RingStatus(ring, answers(replicas))));
         return rings;
     }
 
@@ -178,7 +178,7 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws AdminException as {@link #rings}, or if there is no such ring, naming those there are
      */
-    public Ring ring(String name) {
+    public RingStatus ring(String name) {
         return named(rings(), name);
     }
 
@@ -187,12 +187,12 @@ public final class AdminClient implements AutoCloseable {
      *
      * @throws AdminException if there is no such ring, naming those there are
      */
-    public static Ring named(List<Ring> rings, String name) {
+    public static RingStatus named(List<RingStatus> rings, String name) {
         return rings.stream()
                 .filter(ring -> ring.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AdminException("there is no ring '" + name + "'; there are: "
-                        + rings.stream().map(Ring::name).toList()));
+                        + rings.stream().map(RingStatus::name).toList()));
     }
 
     /**
@@ -201,7 +201,7 @@ public final class AdminClient implements AutoCloseable {
      * @param target Raft address of the member that is to lead; null for the follower that is most caught up
      * @throws AdminException if it was not done, saying why
      */
-    public void transferLeader(Ring ring, @Nullable String target) {
+    public void transferLeader(RingStatus ring, @Nullable String target) {
         String address = ring.leadingReplica().address();
         Command request = Command.request(RequestCode.TRANSFER_LEADER, new TransferLeaderHeader(target, false));
         await("ring " + ring.name() + " at " + address, client.invoke(address, signed(request), TRANSFER_TIMEOUT_MS));
@@ -214,7 +214,7 @@ public final class AdminClient implements AutoCloseable {
      * @param fromOffset the physical offset from which the logs are compared
      * @throws AdminException if the ring has no leader that answers, or it refuses
      */
-    public void startVerify(Ring ring, long id, long fromOffset) {
+    public void startVerify(RingStatus ring, long id, long fromOffset) {
         String address = ring.leadingReplica().address();
         Command request = Command.request(RequestCode.START_VERIFY, new StartVerifyHeader(id, fromOffset));
         await("ring " + ring.name() + " at " + address, client.invoke(address, signed(request), TRANSFER_TIMEOUT_MS));
@@ -248,7 +248,7 @@ public final class AdminClient implements AutoCloseable {
      * @param peer Raft address of the node it is about
      * @throws AdminException if it was not done, saying why
      */
-    public void changeMembers(Ring ring, String action, String peer) {
+    public void changeMembers(RingStatus ring, String action, String peer) {
         String address = ring.leadingReplica().address();
         Command request = Command.request(RequestCode.CHANGE_MEMBERS, new ChangeMembersHeader(action, peer, false));
         await("ring " + ring.name() + " at " + address, client.invoke(address, signed(request), CHANGE_TIMEOUT_MS));

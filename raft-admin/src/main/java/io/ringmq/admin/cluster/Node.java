@@ -24,9 +24,9 @@ public record Node(
     }
 
     /** The nodes that answer for at least one of some rings, in the order of their ids. */
-    public static List<Node> of(List<Ring> rings) {
+    public static List<Node> of(List<RingStatus> rings) {
         Map<String, Node> nodes = new TreeMap<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             for (Replica replica : ring.replicas()) {
                 ReplicaStatusBody status = replica.status();
                 if (status != null) {
@@ -63,7 +63,7 @@ public record Node(
      * @param name its id, or its Raft address
      * @throws AdminException if no such node answers, naming those that do
      */
-    public static Node find(List<Ring> rings, String name) {
+    public static Node find(List<RingStatus> rings, String name) {
         List<Node> nodes = of(rings);
         return nodes.stream()
                 .filter(node -> node.id.equals(name) || node.raftAddress.equals(name))

@@ -3,7 +3,7 @@ package io.ringmq.admin.main;
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.admin.cluster.Listening;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.member.MemberChanges;
 import io.ringmq.admin.member.Patience;
 import io.ringmq.admin.plan.Diagnosis;
@@ -110,8 +110,8 @@ public final class RaftAdminCommand {
             @Option(names = "--json", description = "as JSON, for programs") boolean json)
             throws IOException {
         try (AdminClient admin = console.connect(reach)) {
-            List<Ring> all = admin.look();
-            List<Ring> rings = ring == null ? all : List.of(AdminClient.named(all, ring));
+            List<RingStatus> all = admin.look();
+            List<RingStatus> rings = ring == null ? all : List.of(AdminClient.named(all, ring));
             Map<String, List<String>> problems = new TreeMap<>();
             rings.forEach(one -> problems.put(one.name(), Diagnosis.of(one, Listening::at)));
             console.out()
@@ -141,7 +141,7 @@ public final class RaftAdminCommand {
             @Mixin Console.Output output)
             throws IOException {
         try (AdminClient admin = console.connect(reach)) {
-            Ring ring = admin.ring(name);
+            RingStatus ring = admin.ring(name);
             admin.transferLeader(ring, to == null ? null : ring.raftAddressOf(to));
             String leader = Rebalance.leaderOf(admin.ring(name));
             console.progress(output).accept(name + " is led by " + leader);
@@ -188,7 +188,7 @@ public final class RaftAdminCommand {
         boolean same = true;
         try (AdminClient admin = console.connect(reach)) {
             Verify verify = new Verify(admin, console.clock(), console::tell);
-            for (Ring one : ring == null ? admin.rings() : List.of(admin.ring(ring))) {
+            for (RingStatus one : ring == null ? admin.rings() : List.of(admin.ring(ring))) {
                 Verify.Outcome outcome =
                         verify.run(one, console.random().nextLong(), Duration.ofMinutes(timeoutMinutes));
                 outcome.differences().forEach(line -> console.tell(one.name() + ": " + line));
@@ -304,8 +304,8 @@ public final class RaftAdminCommand {
         Consumer<String> progress = console.progress(change.output);
         try (AdminClient admin = console.connect(reach)) {
             MemberChanges changes = new MemberChanges(admin, patience, progress);
-            List<Ring> rings = change.ring == null ? admin.rings() : List.of(admin.ring(change.ring));
-            String address = Ring.addressOf(rings, node);
+            List<RingStatus> rings = change.ring == null ? admin.rings() : List.of(admin.ring(change.ring));
+            String address = RingStatus.addressOf(rings, node);
             rings.forEach(ring -> step.take(changes, ring.name(), address));
             if (LEAVING.contains(verb)) {
                 progress.accept(

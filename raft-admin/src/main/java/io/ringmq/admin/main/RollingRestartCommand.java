@@ -2,7 +2,7 @@ package io.ringmq.admin.main;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.Node;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Downtime;
 import io.ringmq.admin.restart.RestartCommand;
 import io.ringmq.admin.restart.Restarter;
@@ -101,7 +101,7 @@ final class RollingRestartCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Consumer<String> progress = console.progress(output);
         try (AdminClient admin = console.connect(reach)) {
-            List<Ring> rings = admin.rings();
+            List<RingStatus> rings = admin.rings();
             List<Node> order = Downtime.order(chosen(rings));
             String ids = order.stream().map(Node::id).collect(Collectors.joining(","));
             if (dryRun) {
@@ -117,13 +117,13 @@ final class RollingRestartCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Node> chosen(List<Ring> rings) {
+    private List<Node> chosen(List<RingStatus> rings) {
         return nodes.isEmpty()
                 ? Node.of(rings)
                 : nodes.stream().map(name -> Node.find(rings, name)).distinct().toList();
     }
 
-    private static void tellPlan(List<Ring> rings, List<Node> order, Consumer<String> progress) {
+    private static void tellPlan(List<RingStatus> rings, List<Node> order, Consumer<String> progress) {
         for (Node node : order) {
             progress.accept(node.id() + " at " + node.raftAddress() + (node.maintenance() ? ", in maintenance" : "")
                     + (node.leads().isEmpty() ? "" : ", hands over " + String.join(", ", node.leads())));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.header.BrokerHeaders.SnapshotTakenHeader;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class SnapshotCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Taken> all = new ArrayList<>();
         try (AdminClient admin = console.connect(reach)) {
-            for (Ring one : ring == null ? admin.rings() : List.of(admin.ring(ring))) {
+            for (RingStatus one : ring == null ? admin.rings() : List.of(admin.ring(ring))) {
                 for (Replica replica : replicas(one)) {
                     Taken taken = take(admin, one, replica);
                     all.add(taken);
@@ -75,7 +75,7 @@ final class SnapshotCommand implements Callable<Integer> {
         return all.stream().allMatch(taken -> taken.problem == null) ? 0 : RaftAdminCommand.EXIT_FAILED;
     }
 
-    private List<Replica> replicas(Ring of) {
+    private List<Replica> replicas(RingStatus of) {
         return of.replicas().stream()
                 .filter(replica -> node == null || isOf(node, replica.status()))
                 .toList();
@@ -86,7 +86,7 @@ final class SnapshotCommand implements Callable<Integer> {
                 && (status.nodeId().equals(node) || status.raft().self().equals(node));
     }
 
-    private static Taken take(AdminClient admin, Ring ring, Replica replica) {
+    private static Taken take(AdminClient admin, RingStatus ring, Replica replica) {
         ReplicaStatusBody status = replica.status();
         if (status == null) {
             return new Taken(ring.name(), replica.address(), null, replica.problem());

@@ -3,7 +3,7 @@ package io.ringmq.admin.main;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Downtime;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.LogView;
@@ -30,9 +30,9 @@ final class StatusReport {
     private StatusReport() {}
 
     /** A table for people. The lag is behind the leader's log, as it was a moment earlier. */
-    static String table(List<Ring> rings) {
+    static String table(List<RingStatus> rings) {
         StringBuilder text = new StringBuilder();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             LogView leaderLog = leaderLog(ring);
             text.append(ring.name())
                     .append(leaderLog == null ? leaderless(ring) : "")
@@ -66,9 +66,10 @@ final class StatusReport {
     }
 
     /** Each remark once, with the nodes that it is about. */
-    private static Map<String, Set<String>> security(List<Ring> rings) {
+    private static Map<String, Set<String>> security(List<RingStatus> rings) {
         Map<String, Set<String>> nodes = new TreeMap<>();
-        for (ReplicaStatusBody status : rings.stream().flatMap(Ring::statuses).toList()) {
+        for (ReplicaStatusBody status :
+                rings.stream().flatMap(RingStatus::statuses).toList()) {
             Consumer<String> add = remark ->
                     nodes.computeIfAbsent(remark, first -> new TreeSet<>()).add(status.nodeId());
             if (status.node().securityWarning() != null) {
@@ -81,12 +82,12 @@ final class StatusReport {
         return nodes;
     }
 
-    private static String leaderless(Ring ring) {
+    private static String leaderless(RingStatus ring) {
         return ring.lockedOut().isPresent() ? ": NO PERMISSION" : ": NO LEADER ANSWERS";
     }
 
     /** What the leader knows of the others; {@link #describe(Replica, LogView, Map)} takes out those that answered. */
-    private static Map<String, PeerView> peers(Ring ring) {
+    private static Map<String, PeerView> peers(RingStatus ring) {
         Map<String, PeerView> peers = new TreeMap<>();
         ring.leader()
                 .map(Replica::status)
@@ -185,7 +186,7 @@ final class StatusReport {
                 Locale.ROOT, "  %-10s %-22s %-12s %8s %12s %12s %12s %12s %14s %10s %10s %12s %5s %8s%n", cells);
     }
 
-    private static @Nullable LogView leaderLog(Ring ring) {
+    private static @Nullable LogView leaderLog(RingStatus ring) {
         ReplicaStatusBody leader = ring.leader().map(Replica::status).orElse(null);
         return leader == null ? null : leader.log();
     }
@@ -195,11 +196,11 @@ final class StatusReport {
      *
      * @param problems what is wrong with a ring, in words
      */
-    static String json(List<Ring> rings, Function<Ring, List<String>> problems) {
+    static String json(List<RingStatus> rings, Function<RingStatus, List<String>> problems) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
             out.writeStartArray();
-            for (Ring ring : rings) {
+            for (RingStatus ring : rings) {
                 write(out, ring, problems.apply(ring));
             }
             out.writeEndArray();
@@ -209,7 +210,7 @@ final class StatusReport {
         return text.append('\n').toString();
     }
 
-    private static void write(JsonGenerator out, Ring ring, List<String> problems) throws IOException {
+    private static void write(JsonGenerator out, RingStatus ring, List<String> problems) throws IOException {
         out.writeStartObject();
         out.writeStringField("ring", ring.name());
         out.writeBooleanField("healthy", ring.isHealthy());

@@ -4,7 +4,7 @@ import io.ringmq.admin.access.Account;
 import io.ringmq.admin.access.Accounts;
 import io.ringmq.admin.access.PlainAcl;
 import io.ringmq.admin.cluster.AdminClient;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ final class UsersCommand {
             throws IOException {
         String ifKnown = replace ? " is replaced" : " exists and is unchanged; --replace changes it";
         try (AdminClient admin = console.connect(reach)) {
-            for (Ring ring : admin.rings()) {
+            for (RingStatus ring : admin.rings()) {
                 for (Account account : accounts) {
                     Accounts stored = new Accounts(admin, ring.name(), console.patience(TIMEOUT_SECONDS));
                     boolean created = replace ? stored.put(account) : stored.add(account);

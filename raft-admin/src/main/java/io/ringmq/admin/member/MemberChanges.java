@@ -2,7 +2,7 @@ package io.ringmq.admin.member;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Diagnosis;
 import io.ringmq.admin.plan.Downtime;
 import io.ringmq.remoting.body.ReplicaStatusBody.PeerView;
@@ -92,7 +92,7 @@ public final class MemberChanges {
         });
     }
 
-    private boolean promoteIfClose(Ring ring, String node) {
+    private boolean promoteIfClose(RingStatus ring, String node) {
         if (ring.isVoter(node)) {
             return isVoterThatAnswers(ring, node);
         }
@@ -112,7 +112,7 @@ public final class MemberChanges {
     }
 
     /** Whether a voter takes part; one that has lost its disk must not, until it was removed. */
-    private boolean isVoterThatAnswers(Ring ring, String node) {
+    private boolean isVoterThatAnswers(RingStatus ring, String node) {
         if (ring.peer(node).filter(Downtime::isAway).isEmpty()) {
             silentLooks = 0;
             progress.accept(ring.name() + ": " + node + " is a voter");
@@ -146,7 +146,7 @@ public final class MemberChanges {
     }
 
     /** Takes steps until one says that nothing is left to do. */
-    private void until(String ring, Predicate<Ring> step) {
+    private void until(String ring, Predicate<RingStatus> step) {
         String waitingFor = "the change was not seen to its end";
         while (true) {
             try {

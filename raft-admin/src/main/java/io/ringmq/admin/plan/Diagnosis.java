@@ -2,7 +2,7 @@ package io.ringmq.admin.plan;
 
 import io.ringmq.admin.cluster.Listening;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.PeerView;
 import java.util.ArrayList;
@@ -11,11 +11,11 @@ import java.util.function.Function;
 
 /** What is wrong with a ring, and what to do about it, judged by one look at it. */
 public final class Diagnosis {
-    private final Ring ring;
+    private final RingStatus ring;
     private final Function<String, Listening> listening;
     private final List<String> problems = new ArrayList<>();
 
-    private Diagnosis(Ring ring, Function<String, Listening> listening) {
+    private Diagnosis(RingStatus ring, Function<String, Listening> listening) {
         this.ring = ring;
         this.listening = listening;
     }
@@ -25,7 +25,7 @@ public final class Diagnosis {
      *
      * @param listening whether a process listens at the Raft address of a member that the leader does not hear
      */
-    public static List<String> of(Ring ring, Function<String, Listening> listening) {
+    public static List<String> of(RingStatus ring, Function<String, Listening> listening) {
         if (ring.isHealthy()) {
             return List.of();
         }

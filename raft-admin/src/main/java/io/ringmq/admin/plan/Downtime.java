@@ -2,7 +2,7 @@ package io.ringmq.admin.plan;
 
 import io.ringmq.admin.cluster.Node;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.PeerView;
 import java.util.ArrayList;
@@ -39,9 +39,9 @@ public final class Downtime {
      * Why the rings of a node should not do without it as a leader, a line each; none if they can: of the other voters of
      * each ring a majority of all is sound, and one of them stands for election.
      */
-    public static List<String> againstMaintenance(List<Ring> rings, Node node) {
+    public static List<String> againstMaintenance(List<RingStatus> rings, Node node) {
         List<String> reasons = new ArrayList<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             if (ring.leader().isEmpty()) {
                 reasons.add(ring.name() + " has no leader that answers");
             } else if (ring.isVoter(node.raftAddress())) {
@@ -51,7 +51,7 @@ public final class Downtime {
         return reasons;
     }
 
-    private static void againstMaintenance(Ring ring, Node node, List<String> reasons) {
+    private static void againstMaintenance(RingStatus ring, Node node, List<String> reasons) {
         List<String> voters = ring.leadersView().members();
         List<String> unsound = new ArrayList<>();
         List<String> withheld = new ArrayList<>();
@@ -81,9 +81,9 @@ public final class Downtime {
     }
 
     /** What a ring of a node lacks before the node may be restarted, a line each: every other voter has to be sound. */
-    public static List<String> beforeRestart(List<Ring> rings, Node node) {
+    public static List<String> beforeRestart(List<RingStatus> rings, Node node) {
         List<String> reasons = new ArrayList<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             if (ring.leader().isPresent() && ring.isVoter(node.raftAddress())) {
                 ring.leadersView().members().stream()
                         .filter(voter -> !voter.equals(node.raftAddress()))
@@ -95,9 +95,9 @@ public final class Downtime {
     }
 
     /** What is missing after a restart, a line each: the node runs anew, and every voter of its rings is sound. */
-    public static List<String> afterRestart(List<Ring> rings, Node before) {
+    public static List<String> afterRestart(List<RingStatus> rings, Node before) {
         List<String> reasons = new ArrayList<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             if (ring.leader().isEmpty()) {
                 reasons.add(ring.name() + " has no leader that answers");
             } else if (ring.isVoter(before.raftAddress())) {
@@ -112,14 +112,14 @@ public final class Downtime {
         return reasons;
     }
 
-    private static Optional<ReplicaStatusBody> status(Ring ring, String raftAddress) {
+    private static Optional<ReplicaStatusBody> status(RingStatus ring, String raftAddress) {
         return ring.statuses()
                 .filter(status -> status.raft().self().equals(raftAddress))
                 .findFirst();
     }
 
     /** What is wrong with a voter of a ring that has a leader; empty if it is up and has caught up. */
-    private static Optional<String> unsoundness(Ring ring, String voter) {
+    private static Optional<String> unsoundness(RingStatus ring, String voter) {
         Optional<ReplicaStatusBody> found = status(ring, voter);
         if (found.isEmpty()) {
             return Optional.of(voter + " does not answer");

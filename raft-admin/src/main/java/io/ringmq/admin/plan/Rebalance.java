@@ -2,7 +2,7 @@ package io.ringmq.admin.plan;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.LeaderSpread.Leadership;
 import io.ringmq.admin.plan.LeaderSpread.Move;
 import io.ringmq.remoting.body.ReplicaStatusBody;
@@ -18,7 +18,7 @@ public final class Rebalance {
      *
      * @throws AdminException if a ring has no leader that answers
      */
-    public static List<Move> plan(List<Ring> rings) {
+    public static List<Move> plan(List<RingStatus> rings) {
         return LeaderSpread.moves(rings.stream()
                 .map(ring -> new Leadership(ring.name(), leaderOf(ring), candidates(ring)))
                 .toList());
@@ -30,7 +30,7 @@ public final class Rebalance {
      * @throws AdminException if it was not done, saying why
      */
     public static void carryOut(AdminClient admin, Move move) {
-        Ring ring = admin.ring(move.ring());
+        RingStatus ring = admin.ring(move.ring());
         admin.transferLeader(ring, ring.raftAddressOf(move.to()));
     }
 
@@ -39,11 +39,11 @@ public final class Rebalance {
      *
      * @throws AdminException if none answers
      */
-    public static String leaderOf(Ring ring) {
+    public static String leaderOf(RingStatus ring) {
         return Objects.requireNonNull(ring.leadingReplica().status()).nodeId();
     }
 
-    private static List<String> candidates(Ring ring) {
+    private static List<String> candidates(RingStatus ring) {
         return ring.statuses()
                 .filter(status -> status.failure() == null)
                 .filter(status -> status.raft().withheld().isEmpty()

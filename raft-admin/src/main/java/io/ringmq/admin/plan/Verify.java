@@ -3,7 +3,7 @@ package io.ringmq.admin.plan;
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaDigestBody;
 import java.time.Clock;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class Verify {
      * @param timeout for all of it
      * @throws AdminException if a replica does not answer, or does not get there in time
      */
-    public Outcome run(Ring ring, long id, Duration timeout) {
+    public Outcome run(RingStatus ring, long id, Duration timeout) {
         ring.replicas().stream()
                 .filter(replica -> replica.status() == null)
                 .findFirst()
@@ -59,7 +59,7 @@ public final class Verify {
     }
 
     /** A replica answers when it is done or has waited a moment, so asking again at once is no haste. */
-    private List<ReplicaDigestBody> await(Ring ring, long id, Duration timeout) {
+    private List<ReplicaDigestBody> await(RingStatus ring, long id, Duration timeout) {
         List<String> addresses = ring.replicas().stream().map(Replica::address).toList();
         long deadlineMs = clock.millis() + timeout.toMillis();
         while (true) {

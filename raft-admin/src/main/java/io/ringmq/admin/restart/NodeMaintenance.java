@@ -3,7 +3,7 @@ package io.ringmq.admin.restart;
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.admin.cluster.Node;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.member.Patience;
 import io.ringmq.admin.plan.Downtime;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class NodeMaintenance {
      * @throws AdminException if it was not done, saying why
      */
     public void begin(String name, boolean force) {
-        List<Ring> rings = admin.rings();
+        List<RingStatus> rings = admin.rings();
         Node node = Node.find(rings, name);
         List<String> reasons = Downtime.againstMaintenance(rings, node);
         Patience patient = patience.get();
@@ -71,9 +71,9 @@ public final class NodeMaintenance {
         progress.accept(node.id() + " is in maintenance");
     }
 
-    private static List<String> leftToHandOver(List<Ring> rings, String id) {
+    private static List<String> leftToHandOver(List<RingStatus> rings, String id) {
         List<String> left = new ArrayList<>();
-        for (Ring ring : rings) {
+        for (RingStatus ring : rings) {
             if (ring.leader().isEmpty()) {
                 left.add(ring.name() + " has no leader that answers");
             }

@@ -2,7 +2,7 @@ package io.ringmq.admin.restart;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.AdminException;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.member.Patience;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,7 +32,7 @@ final class Waiting {
      * @param missing a line for each thing
      * @throws AdminException if it did not come in time, saying what is missing
      */
-    void until(String what, Function<List<Ring>, List<String>> missing) {
+    void until(String what, Function<List<RingStatus>, List<String>> missing) {
         Patience patient = patience.get();
         String told = "";
         for (int looks = 0; ; looks++) {
@@ -51,7 +51,7 @@ final class Waiting {
         }
     }
 
-    private List<String> look(Function<List<Ring>, List<String>> missing) {
+    private List<String> look(Function<List<RingStatus>, List<String>> missing) {
         try {
             return missing.apply(admin.rings());
         } catch (AdminException e) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.LogView;
 import io.ringmq.remoting.body.ReplicaStatusBody.NodeView;
@@ -31,7 +31,7 @@ class StatusReportTest {
 
     @Test
     void lagIsBehindTheLeader() {
-        Ring ring = new Ring("r", List.of(leader, follower, replica(2, "follower", 2, 100, null)));
+        RingStatus ring = new RingStatus("r", List.of(leader, follower, replica(2, "follower", 2, 100, null)));
         assertTrue(ring.isHealthy());
         List<String> lines = StatusReport.table(List.of(ring)).lines().toList();
         assertEquals("r", lines.get(0));
@@ -47,18 +47,19 @@ class StatusReportTest {
     @Test
     void theLeaderIsWhoLeadsInTheHighestTerm() {
         Replica deposed = replica(2, "leader", 1, 80, null);
-        assertEquals(leader, new Ring("r", List.of(deposed, leader)).leader().orElseThrow());
+        assertEquals(
+                leader, new RingStatus("r", List.of(deposed, leader)).leader().orElseThrow());
     }
 
     @Test
     void aReplicaThatIsAwayOrFailedIsShownWithItsReason() {
         Replica silent = new Replica("c:2", null, "did not answer");
-        Ring away = new Ring("r", List.of(leader, follower, silent));
+        RingStatus away = new RingStatus("r", List.of(leader, follower, silent));
         assertFalse(away.isHealthy());
         assertTrue(StatusReport.table(List.of(away)).contains("c:2: did not answer"));
         assertTrue(json(away).contains("{\"address\":\"c:2\",\"problem\":\"did not answer\"}"));
 
-        Ring failed = new Ring("r", List.of(leader, follower, replica(2, "failed", 2, 0, "disk gone")));
+        RingStatus failed = new RingStatus("r", List.of(leader, follower, replica(2, "failed", 2, 0, "disk gone")));
         assertFalse(failed.isHealthy());
         assertTrue(StatusReport.table(List.of(failed)).contains("FAILED: disk gone"));
     }
@@ -80,34 +81,34 @@ class StatusReportTest {
                         new Replica(status.nodeId(), ReplicaStatusBody.decode(ByteBuffer.wrap(status.encode())), null))
                 .toList();
 
-        String table = StatusReport.table(List.of(new Ring("r", open), new Ring("s", open)));
+        String table = StatusReport.table(List.of(new RingStatus("r", open), new RingStatus("s", open)));
 
         assertEquals(
                 "WARNING: anybody may write (n0, n1)\n    certificate valid until 2031-02-03T04:05:06Z (n0, n1)\n",
                 table.substring(table.indexOf("WARNING")));
     }
 
-    private static String json(Ring ring) {
+    private static String json(RingStatus ring) {
         return StatusReport.json(List.of(ring), one -> List.of("what is wrong"));
     }
 
     @Test
     void programsGetTheProblemsToo() {
-        assertTrue(json(new Ring("r", List.of(follower)))
+        assertTrue(json(new RingStatus("r", List.of(follower)))
                 .startsWith("[{\"ring\":\"r\",\"healthy\":false,\"problems\":[\"what is wrong\"],\"replicas\":["));
-        assertFalse(StatusReport.json(List.of(new Ring("r", List.of(leader))), one -> List.of())
+        assertFalse(StatusReport.json(List.of(new RingStatus("r", List.of(leader))), one -> List.of())
                 .contains("problems"));
     }
 
     @Test
     void aWrongKeyIsNoLossOfTheLeader() {
-        Ring ring = new Ring("r", List.of(new Replica("c:1", null, "refused", true)));
+        RingStatus ring = new RingStatus("r", List.of(new Replica("c:1", null, "refused", true)));
         assertTrue(StatusReport.table(List.of(ring)).startsWith("r: NO PERMISSION\n"));
     }
 
     @Test
     void aRingWithoutLeaderHasNoLag() {
-        Ring ring = new Ring("r", List.of(follower));
+        RingStatus ring = new RingStatus("r", List.of(follower));
         assertFalse(ring.isHealthy());
         String table = StatusReport.table(List.of(ring));
         assertTrue(table.startsWith("r: NO LEADER ANSWERS"), table);
@@ -116,12 +117,12 @@ class StatusReportTest {
 
     @Test
     void damageIsToldOfAndWhenTheLogsWereLastRead() {
-        String table = StatusReport.table(List.of(new Ring("r", List.of(leader, follower))));
+        String table = StatusReport.table(List.of(new RingStatus("r", List.of(leader, follower))));
         assertTrue(table.contains("SCRUBBED"), table);
         assertTrue(table.contains("2h"), table);
         assertFalse(table.contains("0 places"), table);
         Replica damaged = replica(3, "follower", 7, 90, null);
-        String told = StatusReport.table(List.of(new Ring("r", List.of(damaged))));
+        String told = StatusReport.table(List.of(new RingStatus("r", List.of(damaged))));
         assertTrue(told.contains("its logs were damaged at 3 places, 0 of them are mended"), told);
     }
 

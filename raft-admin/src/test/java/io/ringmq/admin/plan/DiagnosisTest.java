@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.admin.cluster.Listening;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.LogView;
 import io.ringmq.remoting.body.ReplicaStatusBody.NodeView;
@@ -42,7 +42,7 @@ class DiagnosisTest {
     }
 
     private static String only(Listening listening, Replica... replicas) {
-        Ring ring = new Ring("r", List.of(replicas));
+        RingStatus ring = new RingStatus("r", List.of(replicas));
         assertFalse(ring.isHealthy());
         List<String> problems = Diagnosis.of(ring, address -> listening);
         assertEquals(1, problems.size(), problems::toString);
@@ -62,7 +62,8 @@ class DiagnosisTest {
     @Test
     void aHealthyRingHasNoProblem() {
         assertEquals(
-                List.of(), Diagnosis.of(new Ring("r", List.of(leader, first, second)), address -> Listening.UNKNOWN));
+                List.of(),
+                Diagnosis.of(new RingStatus("r", List.of(leader, first, second)), address -> Listening.UNKNOWN));
     }
 
     @Test
@@ -71,7 +72,7 @@ class DiagnosisTest {
         assertSays(
                 only(Listening.YES, full, first, second),
                 "r: refuses every message, because the broker's disk is full; free some space");
-        assertTrue(new Ring("r", List.of(leader, first, replica(2, "follower", "the disk is full"))).isHealthy());
+        assertTrue(new RingStatus("r", List.of(leader, first, replica(2, "follower", "the disk is full"))).isHealthy());
     }
 
     @Test

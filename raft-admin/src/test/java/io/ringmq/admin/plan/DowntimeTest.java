@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.admin.cluster.Node;
 import io.ringmq.admin.cluster.Replica;
-import io.ringmq.admin.cluster.Ring;
+import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.remoting.body.ReplicaStatusBody;
 import io.ringmq.remoting.body.ReplicaStatusBody.LogView;
 import io.ringmq.remoting.body.ReplicaStatusBody.NodeView;
@@ -35,12 +35,12 @@ class DowntimeTest {
             this.voters = voters;
         }
 
-        List<Ring> look() {
+        List<RingStatus> look() {
             List<Replica> replicas = IntStream.range(0, voters)
                     .filter(node -> !dead.contains(node))
                     .mapToObj(this::replica)
                     .toList();
-            return List.of(new Ring("r", replicas));
+            return List.of(new RingStatus("r", replicas));
         }
 
         Node node(int node) {

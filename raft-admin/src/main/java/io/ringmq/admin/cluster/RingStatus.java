@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  *
  * @param replicas in the order of their addresses
  */
-public record Ring(String name, List<Replica> replicas) {
-    public Ring {
+public record RingStatus(String name, List<Replica> replicas) {
+    public RingStatus {
         replicas =
                 replicas.stream().sorted(Comparator.comparing(Replica::address)).toList();
     }
@@ -89,18 +89,18 @@ public record Ring(String name, List<Replica> replicas) {
      * @param node the id of a node that answers, or the Raft address itself, which is not looked up
      * @throws AdminException if it is neither, naming the nodes that answer
      */
-    public static String addressOf(List<Ring> rings, String node) {
+    public static String addressOf(List<RingStatus> rings, String node) {
         if (node.indexOf(':') > 0) {
             return node;
         }
         return rings.stream()
-                .flatMap(Ring::statuses)
+                .flatMap(RingStatus::statuses)
                 .filter(status -> status.nodeId().equals(node))
                 .map(status -> status.raft().self())
                 .findFirst()
                 .orElseThrow(() -> new AdminException("no node '" + node + "' answers; those that do: "
                         + rings.stream()
-                                .flatMap(Ring::statuses)
+                                .flatMap(RingStatus::statuses)
                                 .map(ReplicaStatusBody::nodeId)
                                 .distinct()
                                 .sorted()
@@ -108,13 +108,13 @@ public record Ring(String name, List<Replica> replicas) {
                         + "; name one that is dead by the host:port of its Raft server" + deadMembers(rings)));
     }
 
-    private static String deadMembers(List<Ring> rings) {
+    private static String deadMembers(List<RingStatus> rings) {
         Set<String> dead = new TreeSet<>();
         rings.stream()
-                .flatMap(Ring::statuses)
+                .flatMap(RingStatus::statuses)
                 .forEach(status -> dead.addAll(status.raft().members()));
         rings.stream()
-                .flatMap(Ring::statuses)
+                .flatMap(RingStatus::statuses)
                 .forEach(status -> dead.remove(status.raft().self()));
         return dead.isEmpty() ? "" : ": " + String.join(" or ", dead);
     }
