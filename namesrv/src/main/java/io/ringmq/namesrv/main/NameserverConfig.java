@@ -146,7 +146,8 @@ public record NameserverConfig(
     }
 
     private static @Nullable Path optionalFile(Path file, @Nullable Line line, String key) {
-        return line == null ? null : value(file, line, key, text -> beside(file, text), file);
+        boolean none = value(file, line, key, text -> WrittenValue.free(text).equalsIgnoreCase("none"), true);
+        return none ? null : value(file, line, key, text -> beside(file, text), file);
     }
 
     private static Path beside(Path file, String text) {

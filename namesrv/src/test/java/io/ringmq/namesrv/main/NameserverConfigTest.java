@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.remoting.access.AccessSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,5 +63,14 @@ class NameserverConfigTest {
         Path file = directory.resolve("namesrv.properties");
         Files.writeString(file, text);
         return NameserverConfig.load(file);
+    }
+
+    @Test
+    void noneIsNoFileAsOnABroker(@TempDir Path place) throws IOException {
+        Path file = Files.writeString(
+                place.resolve("n.properties"), "accessControl=enforcing\nadminKeyFile=k\nsecondAdminKeyFile=none");
+        assertEquals(
+                new AccessSettings(AccessSettings.Mode.ENFORCING, place.resolve("k"), null),
+                NameserverConfig.load(file).access());
     }
 }
