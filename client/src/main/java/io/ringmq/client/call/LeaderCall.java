@@ -7,6 +7,7 @@ import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Gate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -132,7 +133,7 @@ final class LeaderCall implements LeaderCalls.InRounds {
             result.complete(answer);
             return;
         }
-        if (answer.code() == ResponseCode.NO_PERMISSION) {
+        if (answer.code() == ResponseCode.NO_PERMISSION && answer.fields().containsKey(Gate.REFUSED_FIELD)) {
             forbiddenAttempts++;
         }
         remember(brokerName, answer);

@@ -13,6 +13,7 @@ import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Gate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,7 +54,8 @@ class CredentialsTest {
             broker.on(
                     RequestCode.SEND_MESSAGE_V2,
                     (request, responder) -> responder.reply(request.reply(
-                            ResponseCode.NO_PERMISSION, request.fields().get("AccessKey") + " is disabled")));
+                                    ResponseCode.NO_PERMISSION, request.fields().get("AccessKey") + " is disabled")
+                            .withField(Gate.REFUSED_FIELD, "true")));
 
             SendException refusal = assertThrows(SendException.class, () -> producer.send(Message.of("T", "x")));
 

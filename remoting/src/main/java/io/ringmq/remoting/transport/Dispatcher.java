@@ -164,7 +164,8 @@ final class Dispatcher implements AutoCloseable {
 
         @Override
         public void refuse(int responseCode, @Nullable String remark) {
-            Dispatcher.refuse(reply, responseCode, remark);
+            reply.reply(reply.request().reply(responseCode, remark).withField(Gate.REFUSED_FIELD, "true"));
+            reply.handlerReturned();
         }
     }
 }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which requests of a server reach their handlers. Called on event loops, so it must not block. */
 public interface Gate {
+    /** A header field of every refusal by a gate. It tells a missing right from a topic that is closed for a while. */
+    String REFUSED_FIELD = "refusedAtGate";
+
     /** Admits or refuses a request, once, now or later. An exception is answered as that of a handler. */
     void check(Command request, Admission admission);
 
