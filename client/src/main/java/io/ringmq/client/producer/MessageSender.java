@@ -222,12 +222,16 @@ final class MessageSender {
         }
     }
 
-    /** Where a message may go; a topic nobody knows goes where topics are made on first use. */
+    /**
+     * Where a message may go; a topic nobody knows goes where topics are made on first use. A retry topic does not: its
+     * group's consumers make it, with fewer queues than the template has.
+     */
     CompletableFuture<TopicRouting> route(String topic, boolean anew) {
         return calls.route(topic, anew)
-                .exceptionallyCompose(failure -> unwrap(failure) instanceof TopicNotFoundException notFound
-                        ? template(topic, anew, notFound)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        unwrap(failure) instanceof TopicNotFoundException notFound && !TopicNames.isRetry(topic)
+                                ? template(topic, anew, notFound)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /** The route if it is known, or can be had soon. */

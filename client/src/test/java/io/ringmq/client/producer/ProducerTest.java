@@ -272,6 +272,14 @@ class ProducerTest {
     }
 
     @Test
+    void aRetryTopicIsNotMadeOnFirstUse() {
+        nameserver.route("TBW102", "r0", 4, a.address());
+        SendOptions soon = producer.defaultOptions().withTimeout(Duration.ofMillis(500));
+        assertThrows(SendException.class, () -> producer.send(Message.of("%RETRY%g", "x"), soon));
+        assertEquals(0, a.requests(RequestCode.SEND_MESSAGE_V2).size());
+    }
+
+    @Test
     void whatALeaderSaidIsToldWhateverItsFollowersSay() {
         nameserver.route("T", "r0", 4, a.address(), b.address());
         a.on(
