@@ -21,7 +21,11 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <!-- The in-memory twins and simulated devices that other modules test with. -->
-          <execution><goals><goal>test-jar</goal></goals></execution>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Maven resolves it for them with -Dmaven.test.skip, too. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
