@@ -92,10 +92,12 @@ final class StockStream {
 
         private boolean send(String id) {
             Message message = Producers.message(options.required("topic"), "stream", id, body);
+            // The first send loads the client's classes, asks for the route and connects.
+            long timeoutMs = Math.max(producer.getSendMsgTimeout(), attempted == 1 ? Clients.FIRST_ANSWERS_MS : 0);
             try {
                 SendResult result = options.flag("by-key")
-                        ? producer.send(message, new SelectMessageQueueByHash(), prefix)
-                        : producer.send(message);
+                        ? producer.send(message, new SelectMessageQueueByHash(), prefix, timeoutMs)
+                        : producer.send(message, timeoutMs);
                 boolean stored = result.getSendStatus() == SendStatus.SEND_OK;
                 events.emit(
                         stored ? "acked" : "failed",
