@@ -11,11 +11,9 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.HandlerTable;
-import io.ringmq.remoting.transport.TokenBucket;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess {
     private static final String CONSOLE = "console";
-    private static final int MAX_ADDRESSES = 4_096;
+
     private static final Set<Action> READING = Set.of(Action.GET, Action.LIST, Action.SUB);
 
     private final String nodeId;
@@ -38,9 +36,6 @@ public final class NodeAccess {
     private final Supplier<List<RingGate>> rings;
     private final Clock clock;
     private final RandomGenerator random;
-
-    /** Ten failed logins at once, then one in five seconds. The address that has tried least recently is forgotten first. */
-    private final Map<InetAddress, TokenBucket> attempts = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
      * A person who has shown a user's secret.
@@ -116,32 +111,22 @@ public final class NodeAccess {
                 : AccessQuestion.denying(question, denial);
     }
 
-    /** Logs a person in, and audits it. Null for a wrong name or secret, a disabled user, or an address that fails too often. */
+    /** Logs a person in, and audits it. Null for a wrong name or secret, or a disabled user. The caller limits attempts. */
     public @Nullable Login login(String user, String secret, InetAddress from) {
         if (control == null) {
             return null;
         }
         try {
-            TokenBucket budget = attemptsOf(from);
-            if (!budget.tryTake(1, clock.millis())) {
-                throw new DeniedException(Reason.REQUEST_RATE, "too many failed logins from this address");
-            }
+
             Login login =
                     new Login(Credentials.of(verified(user, secret).get(0).name(), secret), from.getHostAddress());
-            budget.charge(-1);
+
             audit(login, "login", "", "ok");
             return login;
         } catch (DeniedException e) {
             control.audit().denied(CONSOLE, new Caller(Caller.NOBODY, from.getHostAddress(), null), "login", e, true);
             return null;
         }
-    }
-
-    private synchronized TokenBucket attemptsOf(InetAddress address) {
-        if (attempts.size() >= MAX_ADDRESSES) {
-            attempts.remove(attempts.keySet().iterator().next());
-        }
-        return attempts.computeIfAbsent(address, unknown -> new TokenBucket(0.2, 10));
     }
 
     /** The enabled user with this secret, as each ring has it; at least one. */
