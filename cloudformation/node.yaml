@@ -127,6 +127,7 @@ Resources:
             STACK='${Owner}'
             CLUSTER='${ClusterName}'
             NODE=${NodeId}
+            ZONE=${Zone}
             ADDRESS=${Address}
             MEMBERS='${Members}'
             NAMESERVERS='${NameServers}'
