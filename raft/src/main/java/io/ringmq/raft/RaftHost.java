@@ -204,7 +204,8 @@ public final class RaftHost implements AutoCloseable {
                 group.name(),
                 JRaftPeers.peerId(options.self()),
                 files.meta()::term,
-                files.stats().leaders());
+                files.stats().leaders(),
+                System::nanoTime);
         GroupSnapshots snapshots =
                 new GroupSnapshots(group.name(), node, files, snapshotOptions, bootIndex, snapshotWork);
         GroupLifecycle lifecycle = new GroupLifecycle(group, node, files, snapshots, this::closed);

@@ -24,12 +24,14 @@ public final class GroupNode extends NodeImpl {
 
     private final LongSupplier savedTerm;
     private final LeaderHistory leaders;
+    private final CommitPace commits;
 
     /** @param savedTerm the term on the disk; any thread may ask */
-    public GroupNode(String group, PeerId self, LongSupplier savedTerm, LeaderHistory leaders) {
+    public GroupNode(String group, PeerId self, LongSupplier savedTerm, LeaderHistory leaders, LongSupplier nanoClock) {
         super(group, self);
         this.savedTerm = savedTerm;
         this.leaders = leaders;
+        commits = new CommitPace(nanoClock);
     }
 
     /**
@@ -54,7 +56,7 @@ public final class GroupNode extends NodeImpl {
     @Override
     public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
         leaders.heard(request.getTerm(), request.getCommittedIndex());
-        return super.handleAppendEntriesRequest(request, done);
+        return super.handleAppendEntriesRequest(commits.paced(request), done);
     }
 
     @Override
