@@ -52,6 +52,9 @@ final class RocksInstance implements AutoCloseable {
     private static final int TABLES_SLOWING_WRITES = 40;
     private static final int TABLES_STOPPING_WRITES = 60;
 
+    /** The first level of an index, and a file of it. */
+    private static final long INDEX_LEVEL_BYTES = 8 << 20;
+
     /** Stores of this process that are open. */
     private static final AtomicInteger OPEN = new AtomicInteger();
 
@@ -78,14 +81,21 @@ final class RocksInstance implements AutoCloseable {
         Cache cache = new LRUCache(options.blockCacheBytes());
         ColumnFamilyOptions familyOptions = familyOptions(options, cache);
         ColumnFamilyOptions valuesApart = valuesApart(familyOptions(options, cache));
+        ColumnFamilyOptions index = index(familyOptions(options, cache));
         DBOptions dbOptions = dbOptions(options, guard);
-        List<AutoCloseable> natives = List.of(guard, cache, familyOptions, valuesApart, dbOptions);
+        List<AutoCloseable> natives = List.of(guard, cache, familyOptions, valuesApart, index, dbOptions);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         // RocksDB insists on a family of this name; it stays empty.
         families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
         for (Family family : Family.values()) {
             byte[] name = family.name().getBytes(StandardCharsets.US_ASCII);
-            families.add(new ColumnFamilyDescriptor(name, family == Family.TIMERS ? valuesApart : familyOptions));
+            families.add(new ColumnFamilyDescriptor(
+                    name,
+                    switch (family) {
+                        case TIMERS -> valuesApart;
+                        case QUEUE_INDEX, KEY_INDEX -> index;
+                        default -> familyOptions;
+                    }));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
@@ -110,6 +120,15 @@ final class RocksInstance implements AutoCloseable {
                 .setWriteBufferSize(options.memtableBytes())
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
+    }
+
+    /**
+     * A flush brings an index a megabyte or two, and each fourth rewrites the first level. RocksDB's sizes are for flushes of 64 MiB.
+     */
+    private static ColumnFamilyOptions index(ColumnFamilyOptions options) {
+        return options.setMaxBytesForLevelBase(INDEX_LEVEL_BYTES)
+                .setTargetFileSizeBase(INDEX_LEVEL_BYTES)
+                .setTargetFileSizeMultiplier(2);
     }
 
     /** Compactions move keys only: whole messages would be written over and over before they are due. */
