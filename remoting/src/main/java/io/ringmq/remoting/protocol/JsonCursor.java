@@ -90,6 +90,7 @@ final class JsonCursor {
     String string() {
         expect('"');
         int from = at;
+        at = endOfPlain(from);
         boolean plain = true;
         while (at < end && text[at] != '"') {
             byte c = text[at++];
@@ -110,6 +111,17 @@ final class JsonCursor {
             return unescaped(from, from + length);
         }
         return length == 1 ? LETTERS[text[from]] : new String(text, from, length, StandardCharsets.ISO_8859_1);
+    }
+
+    /** A counted loop without a store, which the compiler keeps in registers. */
+    private int endOfPlain(int from) {
+        for (int i = from; i < end; i++) {
+            byte c = text[i];
+            if (c < ' ' || c == '"' || c == '\\') {
+                return i;
+            }
+        }
+        return end;
     }
 
     /** Text with escapes, such as the control characters between properties; nearly always ASCII when they are resolved. */
@@ -184,7 +196,22 @@ final class JsonCursor {
         return value;
     }
 
+    /** Up to nine digits take no string. */
     int integer() {
+        peek();
+        int value = 0;
+        int i = at;
+        for (int last = Math.min(end, at + 9); i < last && text[i] >= '0' && text[i] <= '9'; i++) {
+            value = 10 * value + text[i] - '0';
+        }
+        if (i == at || (i < end && isOfNumber(text[i]))) {
+            return anyInteger();
+        }
+        at = i;
+        return value;
+    }
+
+    private int anyInteger() {
         String number = number();
         try {
             return Integer.parseInt(number);
