@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class QueueReader {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
-    private static final int MAX_STEP = 256;
+    private static final int MAX_STEP = 512;
 
     /** Entries looked at in one step by a filter that reads messages, though fewer are wanted: many may not match. */
     private static final int MIN_READING_STEP = 32;

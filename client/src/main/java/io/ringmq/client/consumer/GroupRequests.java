@@ -38,8 +38,11 @@ final class GroupRequests {
     /** Messages of one pull; brokers may send fewer. */
     static final int MAX_PULLED_MESSAGES = 1_024;
 
-    /** Bytes of one pull, but for a single message that is larger; brokers may send fewer. */
-    static final int MAX_PULLED_BYTES = 1 << 20;
+    /**
+     * Bytes of one pull, but for a single message that is larger; brokers may send fewer. An answer stays in the processor's cache,
+     * and below half of G1's smallest region, from where on an array takes regions of its own.
+     */
+    static final int MAX_PULLED_BYTES = 384 << 10;
 
     private static final int TIMEOUT_MS = 5_000;
     private static final int ATTEMPT_TIMEOUT_MS = 2_000;

@@ -94,11 +94,12 @@ final class ListenerPool implements AutoCloseable {
 
         private ConsumeOutcome consume(int from, int to) {
             try {
-                List<ReceivedMessage> messages = pulled.range(from, to).stream()
-                        .map(message -> ReceivedMessage.of(queue, message))
-                        .toList();
+                ReceivedMessage[] messages = new ReceivedMessage[to - from];
+                for (int i = from; i < to; i++) {
+                    messages[i - from] = ReceivedMessage.of(queue, pulled.get(i));
+                }
                 return Objects.requireNonNull(
-                        listener.onMessages(messages), "the listener returned null; return a ConsumeOutcome");
+                        listener.onMessages(List.of(messages)), "the listener returned null; return a ConsumeOutcome");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return ConsumeOutcome.RETRY_LATER;

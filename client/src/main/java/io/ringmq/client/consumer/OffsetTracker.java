@@ -123,11 +123,6 @@ final class OffsetTracker {
             return messages.get(index);
         }
 
-        /** The messages from an index on, up to and without another. */
-        List<WireMessage> range(int from, int to) {
-            return messages.subList(from, to);
-        }
-
         long sizeBytes() {
             return sizeBytes;
         }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a message in pull, query and view bodies. All integers big-endian, all text UTF-8.
@@ -45,6 +46,8 @@ public final class MessageLayout {
 
     private static final int MAGIC_POSITION = 4;
     private static final int BODY_CRC_POSITION = 8;
+    private static final int FLAG_POSITION = 16;
+    private static final int BORN_TIMESTAMP_POSITION = 40;
     private static final int IPV4_HOST_BYTES = 8;
     private static final int IPV6_HOST_BYTES = 20;
     /** Everything of fixed size except the two hosts and the length field of the topic. */
@@ -184,11 +187,7 @@ public final class MessageLayout {
      * @throws MalformedMessageException if the bytes are no message or the body fails its CRC; the position is unchanged
      */
     public static WireMessage read(ByteBuffer src) {
-        int start = src.position();
-        ByteBuffer record = src.slice(start, sizeAt(src, start));
-        WireMessage message = new RecordReader(record).read();
-        src.position(start + record.capacity());
-        return message;
+        return new RecordReader(src).next();
     }
 
     /**
@@ -198,8 +197,9 @@ public final class MessageLayout {
      */
     public static List<WireMessage> readAll(ByteBuffer src) {
         List<WireMessage> messages = new ArrayList<>();
+        RecordReader reader = new RecordReader(src);
         while (src.hasRemaining()) {
-            messages.add(read(src));
+            messages.add(reader.next());
         }
         return messages;
     }
@@ -254,14 +254,12 @@ public final class MessageLayout {
 
     /** Topic of the message that starts at {@code position}; reads nothing else. */
     public static String topic(ByteBuffer buf, int position) {
-        ByteBuffer record = buf.slice(position, sizeAt(buf, position));
-        return new RecordReader(record).topic();
+        return new RecordReader(buf).topic(position);
     }
 
     /** Encoded properties of the message that starts at {@code position}; reads nothing else. */
     public static String properties(ByteBuffer buf, int position) {
-        ByteBuffer record = buf.slice(position, sizeAt(buf, position));
-        return new RecordReader(record).properties();
+        return new RecordReader(buf).properties(position);
     }
 
     /** Writes both offsets into the message that starts at {@code position}; moves no position. */
@@ -291,115 +289,135 @@ public final class MessageLayout {
         return (sysFlag & SysFlags.STORE_HOST_V6) == 0 ? IPV4_HOST_BYTES : IPV6_HOST_BYTES;
     }
 
-    /** Reads one message whose bytes are exactly {@code record}. */
+    /** Reads messages of one buffer in place. */
     private static final class RecordReader {
-        private final ByteBuffer record;
-        private final int sysFlag;
+        private final ByteBuffer bytes;
+        private final HostReader bornHosts = new HostReader();
+        private final HostReader storeHosts = new HostReader();
+        private int start;
+        private int at;
+        private int end;
+        private int sysFlag;
 
-        RecordReader(ByteBuffer record) {
-            this.record = record;
-            this.sysFlag = record.getInt(SYS_FLAG_POSITION);
+        RecordReader(ByteBuffer bytes) {
+            this.bytes = bytes;
         }
 
-        WireMessage read() {
-            record.position(QUEUE_ID_POSITION);
-            int queueId = record.getInt();
-            int flag = record.getInt();
-            long queueOffset = record.getLong();
-            long physicalOffset = record.getLong();
-            record.getInt();
-            long bornTimestampMs = record.getLong();
-            InetSocketAddress bornHost = host("born host", bornHostBytes(sysFlag));
-            long storeTimestampMs = take("store timestamp", 8).getLong();
-            InetSocketAddress storeHost = host("store host", storeHostBytes(sysFlag));
-            ByteBuffer counters = take("reconsume times", 12);
-            int reconsumeTimes = counters.getInt();
-            long preparedTransactionOffset = counters.getLong();
+        private void begin(int position) {
+            start = position;
+            end = position + sizeAt(bytes, position);
+            at = position + BORN_HOST_POSITION;
+            sysFlag = sysFlag(bytes, position);
+        }
+
+        /** The message at the buffer's position, which is moved behind it. */
+        WireMessage next() {
+            begin(bytes.position());
+            InetSocketAddress bornHost = host("born host", bornHostBytes(sysFlag), bornHosts);
+            long storeTimestampMs = bytes.getLong(take("store timestamp", 8));
+            InetSocketAddress storeHost = host("store host", storeHostBytes(sysFlag), storeHosts);
+            int counters = take("reconsume times", 12);
             ByteBuffer body = body();
             String topic = text("topic", topicLength());
             String properties = text("properties", propertiesLength());
-            if (record.hasRemaining()) {
-                throw new MalformedMessageException(record.remaining() + " bytes follow the properties of a message");
+            if (at < end) {
+                throw new MalformedMessageException((end - at) + " bytes follow the properties of a message");
             }
+            bytes.position(end);
             return new WireMessage(
                     topic,
-                    queueId,
-                    flag,
-                    queueOffset,
-                    physicalOffset,
+                    queueId(bytes, start),
+                    bytes.getInt(start + FLAG_POSITION),
+                    queueOffset(bytes, start),
+                    physicalOffset(bytes, start),
                     sysFlag,
-                    bornTimestampMs,
+                    bytes.getLong(start + BORN_TIMESTAMP_POSITION),
                     bornHost,
                     storeTimestampMs,
                     storeHost,
-                    reconsumeTimes,
-                    preparedTransactionOffset,
+                    bytes.getInt(counters),
+                    bytes.getLong(counters + 4),
                     body,
                     properties);
         }
 
-        String topic() {
-            seekTopic();
+        String topic(int position) {
+            seekTopic(position);
             return text("topic", topicLength());
         }
 
-        String properties() {
-            seekTopic();
+        String properties(int position) {
+            seekTopic(position);
             take("topic", topicLength());
             return text("properties", propertiesLength());
         }
 
-        private void seekTopic() {
-            record.position(BORN_HOST_POSITION);
+        private void seekTopic(int position) {
+            begin(position);
             take("hosts", bornHostBytes(sysFlag) + 8 + storeHostBytes(sysFlag) + 12);
-            take("body", length("body length", 4));
+            take("body", bodyLength());
         }
 
         private ByteBuffer body() {
-            ByteBuffer body = take("body", length("body length", 4));
-            int expectedCrc = record.getInt(BODY_CRC_POSITION);
+            int length = bodyLength();
+            ByteBuffer body = bytes.slice(take("body", length), length);
+            int expectedCrc = bytes.getInt(start + BODY_CRC_POSITION);
             if (expectedCrc != 0 && bodyCrc(body) != expectedCrc) {
                 throw new MalformedMessageException("the body of a message does not match its CRC");
             }
             return body;
         }
 
+        private int bodyLength() {
+            return bytes.getInt(take("body length", 4));
+        }
+
         private int topicLength() {
-            return length("topic length", record.getInt(MAGIC_POSITION) == MAGIC_V2 ? 2 : 1);
+            return bytes.getInt(start + MAGIC_POSITION) == MAGIC_V2
+                    ? bytes.getShort(take("topic length", 2))
+                    : bytes.get(take("topic length", 1)) & 0xFF;
         }
 
         private int propertiesLength() {
-            return length("properties length", 2);
+            return bytes.getShort(take("properties length", 2));
         }
 
-        private int length(String what, int fieldBytes) {
-            ByteBuffer field = take(what, fieldBytes);
-            return switch (fieldBytes) {
-                case 1 -> field.get() & 0xFF;
-                case 2 -> field.getShort();
-                default -> field.getInt();
-            };
-        }
-
-        private InetSocketAddress host(String what, int hostBytes) {
-            ByteBuffer field = take(what, hostBytes);
-            byte[] address = new byte[hostBytes - 4];
-            field.get(address);
-            return hostOf(address, field.getInt());
+        private InetSocketAddress host(String what, int hostBytes, HostReader reader) {
+            return reader.read(bytes, take(what, hostBytes), hostBytes);
         }
 
         private String text(String what, int lengthBytes) {
-            return Utf8.decode(take(what, lengthBytes));
+            return Utf8.decode(bytes.slice(take(what, lengthBytes), lengthBytes));
         }
 
-        private ByteBuffer take(String what, int lengthBytes) {
-            if (lengthBytes < 0 || lengthBytes > record.remaining()) {
-                throw new MalformedMessageException(what + " of " + lengthBytes + " bytes exceeds the "
-                        + record.remaining() + " left in a message");
+        /** Passes a field, and returns where it begins. */
+        private int take(String what, int lengthBytes) {
+            if (lengthBytes < 0 || lengthBytes > end - at) {
+                throw new MalformedMessageException(
+                        what + " of " + lengthBytes + " bytes exceeds the " + (end - at) + " left in a message");
             }
-            ByteBuffer part = record.slice(record.position(), lengthBytes);
-            record.position(record.position() + lengthBytes);
-            return part;
+            at += lengthBytes;
+            return at - lengthBytes;
+        }
+    }
+
+    /** Keeps the last IPv4 host: that of the next message is mostly the same, and takes five objects. */
+    private static final class HostReader {
+        private @Nullable InetSocketAddress last;
+        private long lastBits;
+
+        InetSocketAddress read(ByteBuffer bytes, int position, int hostBytes) {
+            boolean ipv4 = hostBytes == IPV4_HOST_BYTES;
+            long bits = bytes.getLong(position);
+            if (ipv4 && last != null && bits == lastBits) {
+                return last;
+            }
+            byte[] address = new byte[hostBytes - Integer.BYTES];
+            bytes.get(position, address);
+            InetSocketAddress host = hostOf(address, bytes.getInt(position + address.length));
+            last = ipv4 ? host : null;
+            lastBits = bits;
+            return host;
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *  8 + H     B  body
  * </pre>
  *
- * <p>A decoded command owns one heap array with the frame's bytes, of which its body is a view. Nothing is allocated
+ * <p>A decoded command owns one heap array with the frame's bytes, of which its body is a view. {@link #decode} allocates nothing
  * for a frame before all of it has arrived.
  */
 public final class CommandCodec {
@@ -59,7 +59,7 @@ public final class CommandCodec {
         }
         byte[] frame = new byte[length];
         in.skipBytes(LENGTH_BYTES).readBytes(frame);
-        return decode(ByteBuffer.wrap(frame));
+        return decodeWhole(ByteBuffer.wrap(frame));
     }
 
     /** Appends a whole frame. */
@@ -121,7 +121,12 @@ public final class CommandCodec {
         }
     }
 
-    private static Command decode(ByteBuffer frame) {
+    /**
+     * Reads a whole frame without its length field, which fills a buffer on the heap. The command keeps the buffer.
+     *
+     * @throws MalformedFrameException if the bytes are no frame
+     */
+    public static Command decodeWhole(ByteBuffer frame) {
         int mark = frame.getInt();
         checkMark(mark, frame.capacity());
         int headerLength = mark & HEADER_LENGTH_MASK;

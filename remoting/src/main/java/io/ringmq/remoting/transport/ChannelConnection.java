@@ -73,7 +73,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         channel.pipeline()
                 // Watching what is written as well would cost a promise and a listener for each write.
                 .addLast(new IdleStateHandler(context.limits().idleTimeoutSeconds(), 0, 0))
-                .addLast(new FrameDecoder(connection::buffers))
+                .addLast(new FrameDecoder(connection::buffers, context.limits().client()))
                 .addLast(connection);
         return connection;
     }
@@ -297,7 +297,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
             return;
         }
         InFlightBytes total = context.inFlight();
-        boolean unwritable = !channel.isWritable() && !limits.readsWhileUnwritable();
+        boolean unwritable = !channel.isWritable() && !limits.client();
         if (!paused && (inFlightBytes >= limits.maxInFlightBytes() || unwritable || total.isFull())) {
             paused = true;
             channel.config().setAutoRead(false);

@@ -9,11 +9,11 @@ import io.netty.channel.WriteBufferWaterMark;
  * @param maxQueuedBytes bytes waiting to be sent at which the peer counts as too slow and the connection is closed
  * @param maxCalls requests to the peer that wait for an answer
  * @param idleTimeoutSeconds how long the other side may be silent before the connection is closed
- * @param readsWhileUnwritable whether to go on reading while the peer does not take what is sent. One side must, or
- *     two peers with full buffers would wait for each other: the client does
+ * @param client whether this side has made the connection. It goes on reading while the peer does not take what is sent:
+ *     two peers with full buffers would wait for each other
  */
 record ConnectionLimits(
-        int maxInFlightBytes, long maxQueuedBytes, int maxCalls, int idleTimeoutSeconds, boolean readsWhileUnwritable) {
+        int maxInFlightBytes, long maxQueuedBytes, int maxCalls, int idleTimeoutSeconds, boolean client) {
 
     /** Room for two frames of the largest size, so that one slow answer does not condemn a connection. */
     private static final long MAX_QUEUED_BYTES = 32L << 20;

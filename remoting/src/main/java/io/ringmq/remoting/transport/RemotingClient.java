@@ -1,6 +1,7 @@
 package io.ringmq.remoting.transport;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -30,6 +31,12 @@ import org.slf4j.LoggerFactory;
 public final class RemotingClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingClient.class);
     private static final int MAX_PORT = 65_535;
+    private static final int MIN_READ_BYTES = 2 << 10;
+
+    /** Four times Netty's own, for the answers to pulls. */
+    private static final int MAX_READ_BYTES = 256 << 10;
+
+    private static final int READS_PER_PASS = 4;
 
     private final ClientOptions options;
     private final EventLoops loops;
@@ -96,6 +103,10 @@ public final class RemotingClient implements AutoCloseable {
                 .group(loops.group())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
+                                .maxMessagesPerRead(READS_PER_PASS))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ConnectionLimits.WATER_MARK)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, options.connectTimeoutMs())
                 .handler(new ChannelInitializer<>() {

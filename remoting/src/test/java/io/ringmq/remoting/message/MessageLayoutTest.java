@@ -158,10 +158,17 @@ class MessageLayoutTest {
 
     @Test
     void readsAllMessagesOfAPull() {
-        ByteBuffer pull = ByteBuffer.allocate(1000);
-        MessageLayout.write(sample(), pull);
-        MessageLayout.write(sampleV6(), pull);
-        assertEquals(List.of(sample(), sampleV6()), MessageLayout.readAll(pull.flip()));
+        List<WireMessage> messages = List.of(
+                sample(),
+                sample(),
+                sample().withStore(1, host("10.9.8.7", 6)),
+                sample().withStore(1, host("10.9.8.7", 7)),
+                sampleV6().withStore(1, host("2001:db8::3", 1)),
+                sampleV6().withStore(1, host("2001:db8::4", 1)),
+                sample());
+        ByteBuffer pull = ByteBuffer.allocate(4000);
+        messages.forEach(message -> MessageLayout.write(message, pull));
+        assertEquals(messages, MessageLayout.readAll(pull.flip()));
     }
 
     @Test
