@@ -24,6 +24,9 @@ import picocli.CommandLine.Option;
             "Prints every window, and the median ratio of the pairs with its spread."
         })
 public final class CompareCommand implements Callable<Integer> {
+    private static final int COLD_WINDOWS = 4;
+    private static final int COLD_WINDOW_SECONDS = 30;
+
     @Option(
             names = "--a",
             defaultValue = "ringmq",
@@ -88,6 +91,12 @@ public final class CompareCommand implements Callable<Integer> {
     private int turnMs;
 
     @Option(
+            names = "--keep-running",
+            description =
+                    "leave the other cluster running (both are ringmq), so that many short windows can follow each other")
+    private boolean keepRunning;
+
+    @Option(
             names = "--workload",
             split = ",",
             defaultValue = "w2",
@@ -119,14 +128,18 @@ public final class CompareCommand implements Callable<Integer> {
                 Contestant other = startB(one, ofB)) {
             recorder.accept(one.facts(recorder.run(), options.flush()));
             recorder.accept(other.facts(recorder.run(), flushOfB().word()));
-            Duel duel = new Duel(one, other, recorder.labels(options.flush()), recorder);
+            Duel duel = new Duel(running(one), running(other), recorder.labels(options.flush()), recorder);
+            boolean whole = !workloads.contains(Workload.COLD) || survives(duel, Workload.COLD, axis(ofA, ofB));
             prime(duel);
-            boolean whole = true;
             for (Workload workload : workloads) {
-                whole &= survives(duel, workload, axis(ofA, ofB));
+                whole &= workload == Workload.COLD || survives(duel, workload, axis(ofA, ofB));
             }
             return whole ? 0 : 1;
         }
+    }
+
+    private Contestant running(Contestant side) {
+        return keepRunning && !shared() ? options.beside(side, side.client(), "") : side;
     }
 
     private boolean shared() {
@@ -137,6 +150,10 @@ public final class CompareCommand implements Callable<Integer> {
         if (!keysB.isEmpty() && (shared() || b != SystemKind.RINGMQ)) {
             throw new IllegalArgumentException(
                     "--set-b is for a cluster of its own: name ringmq for --b, and leave --deduplication-b and --one-cluster out");
+        }
+        if (keepRunning && (a != SystemKind.RINGMQ || b != SystemKind.RINGMQ)) {
+            throw new IllegalArgumentException(
+                    "--keep-running is for two clusters of ringmq: other systems are not quiet at rest");
         }
         if (turnMs != 0 && !shared()) {
             throw new IllegalArgumentException("--turn-ms is for topics of one cluster: add --deduplication-b");
@@ -188,6 +205,10 @@ public final class CompareCommand implements Callable<Integer> {
         boolean cold = workload != Workload.W6 && workload != Workload.IDLE;
         Duel.Rounds rounds = new Duel.Rounds(cold ? warmupPairs : 0, pairs);
         LoadPlan plan = turnMs == 0 ? options.plan() : options.plan().with(LoadPlan.TURN_MS, Integer.toString(turnMs));
+        if (workload == Workload.COLD) {
+            rounds = new Duel.Rounds(0, COLD_WINDOWS);
+            plan = plan.lasting(0, COLD_WINDOW_SECONDS);
+        }
         List<Result> measured = duel.fight(workload, new Duel.Plans(plan, plan), rounds, axis);
         System.out.println();
         System.out.println(RatioSummary.table(measured));

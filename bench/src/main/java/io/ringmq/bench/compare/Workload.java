@@ -12,6 +12,7 @@ public enum Workload {
     LATENCY("open loop at 2,000 messages a second, from intended send to consumer", "latency", "--rate 2000"),
     DRAIN("a new consumer group reads a backlog of 500,000 messages", "drain", "--count 500000"),
     W6("kill -9 of the leader under four synchronous producers, default settings", "stream", "--threads 4"),
+    COLD("64 synchronous producers from the start of the brokers, four windows of 30 s", "sync", "--threads 64"),
     IDLE("no load: the CPU of three brokers at rest", "", "");
 
     private final String title;

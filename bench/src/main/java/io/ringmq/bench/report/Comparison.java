@@ -55,16 +55,22 @@ public record Comparison(
     }
 
     private static Comparison of(Key key, String run, List<Result> pairs, List<Result> results) {
-        List<Result> windows = results.stream()
+        return new Comparison(
+                key,
+                run,
+                spreads(pairs),
+                spreads(windows(key, run, "a", results)),
+                spreads(windows(key, run, "b", results)));
+    }
+
+    /** The windows of one side, in the order in which they were measured. */
+    static List<Result> windows(Key key, String run, String side, List<Result> results) {
+        return results.stream()
                 .filter(r -> r.type().equals("window") && r.label("run").equals(run))
                 .filter(r -> r.label("workload").equals(key.workload())
                         && r.label("axis").equals(key.axis()))
+                .filter(r -> r.label("side").equals(side))
                 .toList();
-        return new Comparison(key, run, spreads(pairs), spreads(side(windows, "a")), spreads(side(windows, "b")));
-    }
-
-    private static List<Result> side(List<Result> windows, String side) {
-        return windows.stream().filter(w -> w.label("side").equals(side)).toList();
     }
 
     private static Key keyOf(Result pair) {

@@ -3,6 +3,7 @@ package io.ringmq.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tables of comparisons: for each workload, the medians of both sides and the ratios of every metric. */
@@ -29,6 +30,31 @@ final class ComparisonTables {
                     .append('\n');
         }
         return text.isEmpty() ? nothing : text.toString();
+    }
+
+    /** Every window by itself, for a workload whose windows are not alike; empty if there are no comparisons. */
+    static String byWindow(List<Comparison> comparisons, List<Result> results) {
+        List<Metric> metrics = List.of(Metric.MESSAGES_PER_SECOND, Metric.BROKER_CPU_US, Metric.P99_US, Metric.ERRORS);
+        MarkdownTable table = new MarkdownTable(
+                Stream.concat(Stream.of("system (client)"), metrics.stream().map(Metric::heading))
+                        .toList());
+        for (Comparison c : comparisons) {
+            for (String side : List.of("a", "b")) {
+                List<Result> windows = Comparison.windows(c.key(), c.run(), side, results);
+                List<String> cells = new ArrayList<>();
+                cells.add(windows.get(0).label("system") + " (" + windows.get(0).label("client") + ")");
+                metrics.forEach(metric -> cells.add(series(metric, windows)));
+                table.add(cells);
+            }
+        }
+        return comparisons.isEmpty() ? "" : table.text();
+    }
+
+    private static String series(Metric metric, List<Result> windows) {
+        return windows.stream()
+                .map(window -> window.value(metric.field()))
+                .map(value -> value.isPresent() ? metric.format(value.getAsDouble()) : "-")
+                .collect(Collectors.joining(" / "));
     }
 
     private static String title(Comparison comparison) {

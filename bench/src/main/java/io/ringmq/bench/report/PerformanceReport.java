@@ -18,14 +18,19 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
 
     static PerformanceReport of(List<Result> results) {
         List<Comparison> all = Comparison.newest(results);
-        List<Comparison> peers =
-                all.stream().filter(c -> c.key().axis().isEmpty()).toList();
+        List<Comparison> cold = all.stream()
+                .filter(c -> c.key().workload().equals("cold") && c.key().axis().isEmpty())
+                .toList();
+        List<Comparison> peers = all.stream()
+                .filter(c -> c.key().axis().isEmpty() && !cold.contains(c))
+                .toList();
         List<Comparison> scale =
                 all.stream().filter(c -> !c.key().axis().isEmpty()).toList();
         Map<String, String> plots = plots(peers);
         Map<String, String> sections = new LinkedHashMap<>();
         sections.put("targets", targets(peers));
         sections.put("plots", images(plots));
+        sections.put("cold", orNothing(ComparisonTables.byWindow(cold, results)));
         sections.put("comparisons", ComparisonTables.text(peers, NOTHING));
         sections.put("scale", ComparisonTables.text(scale, NOTHING));
         sections.put("alone", orNothing(WindowTable.text(results)));

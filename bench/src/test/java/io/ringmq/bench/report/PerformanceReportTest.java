@@ -35,6 +35,18 @@ class PerformanceReportTest {
     }
 
     @Test
+    void theFirstMinutesAreShownWindowByWindow() {
+        Map<String, String> labels = labels("r1", "kafka", "cold");
+        results.add(new Result("pair", labels, Map.of("sizeBytes", 1024.0)));
+        for (double rate : List.of(300.0, 100.0, 200.0)) {
+            Result window = new Result("window", labels, Map.of("messagesPerSecond", rate));
+            results.add(window.withLabel("side", rate == 100 ? "b" : "a"));
+        }
+        String cold = PerformanceReport.of(results).sections().getOrDefault("cold", "");
+        assertTrue(cold.contains("| 300 / 200 | - / - |") && cold.contains("| 100 | - |"), cold);
+    }
+
+    @Test
     void theNewestRunReplacesOlderOnes() {
         pair("r2", "kafka", 0, 7);
         pair("r1", "kafka", 0, 3);
