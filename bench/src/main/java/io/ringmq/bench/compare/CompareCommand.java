@@ -112,6 +112,13 @@ public final class CompareCommand implements Callable<Integer> {
             description = "pairs before those that count, while code is cold (${DEFAULT-VALUE})")
     private int warmupPairs;
 
+    @Option(
+            names = "--warmup-windows",
+            defaultValue = "0",
+            description =
+                    "windows of each side in a row before those pairs: each workload starts a cold client (${DEFAULT-VALUE})")
+    private int warmupWindows;
+
     @Mixin
     private Priming priming = new Priming();
 
@@ -202,8 +209,8 @@ public final class CompareCommand implements Callable<Integer> {
         System.out.println();
         System.out.println(workload.label() + ": " + workload.title());
         // Trials and idleness are what they are from the first window on.
-        boolean cold = workload != Workload.W6 && workload != Workload.IDLE;
-        Duel.Rounds rounds = new Duel.Rounds(cold ? warmupPairs : 0, pairs);
+        boolean warmsUp = workload != Workload.W6 && workload != Workload.IDLE;
+        Duel.Rounds rounds = warmsUp ? new Duel.Rounds(warmupWindows, warmupPairs, pairs) : new Duel.Rounds(0, pairs);
         LoadPlan plan = turnMs == 0 ? options.plan() : options.plan().with(LoadPlan.TURN_MS, Integer.toString(turnMs));
         if (workload == Workload.COLD) {
             rounds = new Duel.Rounds(0, COLD_WINDOWS);

@@ -49,6 +49,8 @@ final class Duel {
         }
         try (Side sideA = open(a, workload, plans.a());
                 Side sideB = openBeside(sideA, workload, plans.b())) {
+            warmUp(sideA, rounds.warmupWindows());
+            warmUp(sideB, rounds.warmupWindows());
             return new Alternation(sideA, sideB, all, plans.a().sizeBytes(), results)
                     .run(rounds.warmupPairs(), rounds.pairs());
         }
@@ -57,9 +59,28 @@ final class Duel {
     /**
      * How often both are measured.
      *
+     * @param warmupWindows of each side in a row, before the first pair
      * @param warmupPairs before the first that counts
      */
-    record Rounds(int warmupPairs, int pairs) {}
+    record Rounds(int warmupWindows, int warmupPairs, int pairs) {
+        Rounds(int warmupPairs, int pairs) {
+            this(0, warmupPairs, pairs);
+        }
+    }
+
+    private static void warmUp(Side side, int windows) {
+        if (windows == 0) {
+            return;
+        }
+        side.resume();
+        try {
+            for (int i = 0; i < windows; i++) {
+                side.measure();
+            }
+        } finally {
+            side.pause();
+        }
+    }
 
     /**
      * Two topics of one system get one load generator: two processes of the same program can differ by more than what is
