@@ -1,6 +1,7 @@
 package io.ringmq.remoting.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.ringmq.remoting.protocol.JsonCursor.SyntaxException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * taken as their text. Unknown keys are ignored.
  */
 final class JsonHeader {
-    /** Of the answer to a send. */
-    private static final int USUAL_CHARS = 384;
-
     private @Nullable Integer code;
     private @Nullable Integer opaque;
     private Language language = Language.OTHER;
@@ -88,41 +86,53 @@ final class JsonHeader {
         return fields;
     }
 
-    /** Writes to the buffer once: each write checks its bounds and its count of references. */
     static void encode(Command command, ByteBuf out) {
-        StringBuilder json = new StringBuilder(USUAL_CHARS);
-        json.append("{\"code\":").append(command.code()).append(",\"extFields\":{");
-        int firstField = json.length();
-        command.fields().forEach((name, value) -> {
-            appendQuoted(name, json.length() == firstField ? json : json.append(','));
-            appendQuoted(value, json.append(':'));
-        });
-        json.append("},\"flag\":")
-                .append(command.flags())
-                .append(",\"language\":\"")
-                .append(command.language());
-        json.append("\",\"opaque\":").append(command.opaque());
+        writeAscii("{\"code\":" + command.code() + ",\"extFields\":{", out);
+        boolean first = true;
+        for (var field : command.fields().entrySet()) {
+            if (!first) {
+                out.writeByte(',');
+            }
+            first = false;
+            writeQuoted(field.getKey(), out);
+            out.writeByte(':');
+            writeQuoted(field.getValue(), out);
+        }
+        writeAscii(
+                "},\"flag\":" + command.flags() + ",\"language\":\"" + command.language() + "\",\"opaque\":"
+                        + command.opaque(),
+                out);
         String remark = command.remark();
         if (remark != null) {
-            appendQuoted(remark, json.append(",\"remark\":"));
+            writeAscii(",\"remark\":", out);
+            writeQuoted(remark, out);
         }
-        json.append(",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":")
-                .append(command.version())
-                .append('}');
-        out.writeBytes(json.toString().getBytes(StandardCharsets.UTF_8));
+        writeAscii(",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":" + command.version() + "}", out);
     }
 
-    private static void appendQuoted(String text, StringBuilder json) {
-        json.append('"');
+    private static void writeAscii(String text, ByteBuf out) {
+        out.writeCharSequence(text, StandardCharsets.US_ASCII);
+    }
+
+    private static void writeQuoted(String text, ByteBuf out) {
+        out.writeByte('"');
         int plainStart = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c < ' ' || c == '"' || c == '\\') {
-                json.append(text, plainStart, i).append(escaped(c));
+                writeUtf8(text, plainStart, i, out);
+                writeAscii(escaped(c), out);
                 plainStart = i + 1;
             }
         }
-        json.append(text.substring(plainStart)).append('"');
+        writeUtf8(text, plainStart, text.length(), out);
+        out.writeByte('"');
+    }
+
+    private static void writeUtf8(String text, int start, int end, ByteBuf out) {
+        if (start < end) {
+            ByteBufUtil.reserveAndWriteUtf8(out, text, start, end, ByteBufUtil.utf8MaxBytes(end - start));
+        }
     }
 
     private static String escaped(char c) {
