@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess {
     private static final String CONSOLE = "console";
-
     private static final Set<Action> READING = Set.of(Action.GET, Action.LIST, Action.SUB);
 
     private final String nodeId;
@@ -117,10 +116,8 @@ public final class NodeAccess {
             return null;
         }
         try {
-
             Login login =
                     new Login(Credentials.of(verified(user, secret).get(0).name(), secret), from.getHostAddress());
-
             audit(login, "login", "", "ok");
             return login;
         } catch (DeniedException e) {

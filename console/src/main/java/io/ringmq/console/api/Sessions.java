@@ -8,7 +8,6 @@ import io.ringmq.http.HttpRequest;
 import io.ringmq.remoting.admin.AdminKey;
 import io.ringmq.remoting.protocol.Command;
 import java.net.InetAddress;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,8 +38,8 @@ final class Sessions {
 
     private static final long FAILURE_WINDOW_MS = 60_000;
 
-    /** Failures of further addresses are not counted in that minute. */
-    private static final int MAX_ADDRESSES = 10_000;
+    /** Beyond it the address is forgotten that has tried least recently. */
+    static final int MAX_ADDRESSES = 10_000;
 
     private static final int TOKEN_BYTES = 32;
     private static final Pattern LOOPBACK_NAME = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
@@ -52,7 +51,7 @@ final class Sessions {
     private final RandomGenerator random;
     private final String cookieName;
     private final Map<String, Open> open = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<InetAddress, Integer> failures = new HashMap<>();
+    private final Map<InetAddress, Integer> failures = new LinkedHashMap<>(16, 0.75f, true);
     private long failuresSinceMs;
 
     record Session(
@@ -165,8 +164,9 @@ final class Sessions {
                 ? withKey(given.secret("adminKey"), from)
                 : accounts.login(user, given.secret("secret"), from);
         if (account == null) {
-            if (failures.size() < MAX_ADDRESSES || failures.containsKey(from)) {
-                failures.merge(from, 1, Integer::sum);
+            failures.merge(from, 1, Integer::sum);
+            if (failures.size() > MAX_ADDRESSES) {
+                failures.remove(failures.keySet().iterator().next());
             }
             throw new ApiException(401, Phrase.LOGIN_FAILED.with());
         }

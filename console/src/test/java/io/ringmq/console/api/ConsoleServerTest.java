@@ -165,8 +165,13 @@ class ConsoleServerTest {
         assertEquals(401, get("rings").status());
     }
 
-    @Test
-    void anotherMachineNeedsALoginAndHasFewAttempts() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"0", "" + Sessions.MAX_ADDRESSES})
+    void anotherMachineNeedsALoginAndHasFewAttempts(int othersThatFailed) throws IOException {
+        for (int i = 0; i < othersThatFailed; i++) {
+            from = InetAddress.getByAddress(new byte[] {10, 0, (byte) (i >> 8), (byte) i});
+            send("POST", "session", "{'adminKey':'guess'}");
+        }
         from = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
         assertEquals(401, get("rings").status());
         for (int i = 0; i < Sessions.MAX_FAILURES; i++) {
