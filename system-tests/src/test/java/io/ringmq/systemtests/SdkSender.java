@@ -6,17 +6,19 @@ import io.ringmq.bench.process.Await;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.ProducerBuilder;
+import io.ringmq.client.producer.SendException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Sends with the SDK until it is closed. A send that fails ends it, and fails whoever waits for it or closes it. */
+/** Sends with the SDK until it is closed. Once it is connected, a send that fails ends it, and fails whoever waits for it or closes it. */
 final class SdkSender implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SEND_EVERY = Duration.ofMillis(20);
     private static final int SOME = 50;
+    private static final int FIRST_ATTEMPTS = 5;
 
     private final Await await;
     private final AtomicBoolean enough = new AtomicBoolean();
@@ -33,11 +35,26 @@ final class SdkSender implements AutoCloseable {
 
     private void send(String topic, String prefix, ProducerBuilder builder) {
         try (Producer producer = builder.build()) {
+            connect(producer, Message.of(topic, prefix + "first"));
             while (!enough.get()) {
                 String text = prefix + acknowledged.size();
                 producer.send(Message.of(topic, text));
                 acknowledged.add(text);
                 await.pause(SEND_EVERY);
+            }
+        }
+    }
+
+    /** The first TLS handshakes of several processes on a busy machine take longer than one send may. */
+    private static void connect(Producer producer, Message first) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                producer.send(first);
+                return;
+            } catch (SendException e) {
+                if (attempt == FIRST_ATTEMPTS) {
+                    throw e;
+                }
             }
         }
     }
