@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.bench.cluster.ClusterSecurity;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.LocalCluster;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /** RingMQ as this repository has built it. */
@@ -29,6 +31,8 @@ public final class RingSystem implements BenchSystem {
     private final Await await;
     private final boolean shared;
     private final String topicAttributes;
+    private OptionalInt leaderAtPause = OptionalInt.empty();
+    private boolean paused;
 
     private RingSystem(LocalCluster cluster, Scraper scraper, Await await, boolean shared, String topicAttributes) {
         this.cluster = cluster;
@@ -147,7 +151,9 @@ public final class RingSystem implements BenchSystem {
 
     @Override
     public void pause() {
-        if (!shared) {
+        if (!shared && !paused) {
+            leaderAtPause = cluster.leader(RING);
+            paused = true;
             scraper.pause(true);
             Signal.STOP.send(cluster.processIds());
         }
@@ -159,7 +165,25 @@ public final class RingSystem implements BenchSystem {
             return;
         }
         Signal.CONT.send(cluster.processIds());
+        paused = false;
         scraper.pause(false);
+        awaitSteady();
+        if (leaderAtPause.isPresent() && !leaderAtPause.equals(cluster.leader(RING))) {
+            handBack(leaderAtPause.getAsInt());
+        }
+    }
+
+    /** The pause causes an election, and another leader would begin the window with code that it has never run. */
+    private void handBack(int node) {
+        ClusterSpec spec = cluster.spec();
+        try (AdminClient admin = cluster.admin()) {
+            admin.transferLeader(
+                    admin.ring(spec.ringName(RING)), spec.placement().hostOf(node) + ":" + spec.raftPort(node));
+        }
+        awaitSteady();
+    }
+
+    private void awaitSteady() {
         await.untilSteady("a whole " + name(), PeerSystem.WHOLE_TIMEOUT, PeerSystem.STEADY, cluster::isWhole);
     }
 
