@@ -20,7 +20,7 @@ public record Placement(String namesrvHost, List<String> nodeHosts, String launc
         nodeHosts = List.copyOf(nodeHosts);
     }
 
-    public String hostOf(int node) {
+    String hostOf(int node) {
         return nodeHosts.isEmpty() ? LOCALHOST : nodeHosts.get(node);
     }
 

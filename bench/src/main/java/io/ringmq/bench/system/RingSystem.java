@@ -177,8 +177,7 @@ public final class RingSystem implements BenchSystem {
     private void handBack(int node) {
         ClusterSpec spec = cluster.spec();
         try (AdminClient admin = cluster.admin()) {
-            admin.transferLeader(
-                    admin.ring(spec.ringName(RING)), spec.placement().hostOf(node) + ":" + spec.raftPort(node));
+            admin.transferLeader(admin.ring(spec.ringName(RING)), spec.raftAddress(node));
         }
         awaitSteady();
     }
