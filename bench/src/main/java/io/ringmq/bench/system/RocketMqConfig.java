@@ -159,6 +159,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
     /**
      * A send is acknowledged when every replica in the sync state set has it, and two at least must be in that. By default
      * a master drops slaves from the set that were behind for 15 s, as all are after a stop, and then refuses every send.
+     * After 20 s of silence both ends also close the connection that replicates.
      */
     private String controller() {
         return """
@@ -170,6 +171,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
                 minInSyncReplicas=2
                 controllerHeartBeatTimeoutMills=86400000
                 haMaxTimeSlaveNotCatchup=86400000
+                haHousekeepingInterval=86400000
                 """.formatted(controllerAddress());
     }
 }
