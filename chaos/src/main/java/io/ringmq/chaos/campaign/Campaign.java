@@ -147,7 +147,7 @@ public final class Campaign {
             progress.accept("faults are over after " + workload.sends() + " sends; waiting for readers and replicas");
             workload.finish();
         }
-        Report report = Checker.check(HistoryFile.read(file));
+        Report report = Checker.check(file);
         return new CampaignResult(options.seed(), options.dir(), incidents, report);
     }
 

@@ -1,6 +1,8 @@
 package io.ringmq.chaos.check;
 
 import io.ringmq.chaos.history.Entry;
+import io.ringmq.chaos.history.HistoryFile;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -24,6 +26,22 @@ public final class Checker {
         Readers.check(run, findings);
         Replicas.check(run, findings);
         return new Report(counts(run, history), findings.counts(), findings.examples());
+    }
+
+    /**
+     * The same for the file of a history.
+     *
+     * @throws IllegalStateException if the heap is too small for it
+     */
+    public static Report check(Path history) {
+        try {
+            return check(HistoryFile.read(history));
+        } catch (OutOfMemoryError e) {
+            throw new IllegalStateException(
+                    "the heap is too small to check the history. Set RINGMQ_TOOL_HEAP to five times the size of the"
+                            + " file, such as 8g, and run: scripts/chaos --check " + history,
+                    e);
+        }
     }
 
     private static Report.Counts counts(Run run, List<Entry> history) {

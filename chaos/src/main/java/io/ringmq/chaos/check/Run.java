@@ -17,9 +17,14 @@ final class Run {
     /**
      * Somebody saw a message.
      *
-     * @param observer who, for people
+     * @param role reader, group or replica
      */
-    record Sighting(String observer, Place place, String id, long crc) {}
+    record Sighting(String role, String name, Place place, String id, long crc) {
+        /** Who, for people. */
+        String observer() {
+            return role + " " + name;
+        }
+    }
 
     private final Map<String, Send> sends = new LinkedHashMap<>();
     private final List<Sighting> sightings = new ArrayList<>();
@@ -45,10 +50,10 @@ final class Run {
             invoked(e.id()).refused();
         } else if (entry instanceof Entry.Read e) {
             reads.add(e);
-            sightings.add(new Sighting("reader " + e.reader(), e.place(), e.id(), e.crc()));
+            sightings.add(new Sighting("reader", e.reader(), e.place(), e.id(), e.crc()));
         } else if (entry instanceof Entry.Delivered e) {
             deliveries.add(e);
-            sightings.add(new Sighting("group " + e.group(), e.place(), e.id(), e.crc()));
+            sightings.add(new Sighting("group", e.group(), e.place(), e.id(), e.crc()));
         } else if (entry instanceof Entry.Held e) {
             held(e);
         } else if (entry instanceof Entry.LogPiece e) {
@@ -57,7 +62,7 @@ final class Run {
     }
 
     private void held(Entry.Held entry) {
-        sightings.add(new Sighting("replica " + entry.replica(), entry.place(), entry.id(), entry.crc()));
+        sightings.add(new Sighting("replica", entry.replica(), entry.place(), entry.id(), entry.crc()));
         replicas.computeIfAbsent(entry.replica(), replica -> new TreeMap<>())
                 .computeIfAbsent(entry.place().queue(), queue -> new TreeMap<>())
                 .put(entry.place().offset(), entry.id());

@@ -1,7 +1,9 @@
 package io.ringmq.chaos.history;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An entry as a line of text, words separated by one space.
@@ -23,7 +25,11 @@ public final class EntryLine {
     private static final String ONCE = "once";
     private static final String RETRIED = "retried";
 
-    private EntryLine() {}
+    private final Map<String, String> names = new HashMap<>();
+    private final Map<Place, Place> places = new HashMap<>();
+
+    /** A reader of one history. Its entries share names and places, since some eight lines speak of each message. */
+    EntryLine() {}
 
     /** The line of an entry, without its end. */
     public static String of(Entry entry) {
@@ -65,23 +71,27 @@ public final class EntryLine {
      * @throws IllegalArgumentException naming the line, if it is none
      */
     public static Entry parse(String text) {
+        return new EntryLine().read(text);
+    }
+
+    Entry read(String text) {
         List<String> words = Arrays.asList(text.split(" ", -1));
         try {
             return switch (words.get(0)) {
-                case "I" -> new Entry.Invoked(number(words, 1), words.get(2), number(words, 3), once(words.get(4)));
-                case "A" -> new Entry.Acknowledged(number(words, 1), words.get(2), place(words, 3));
-                case "S" -> new Entry.Settled(number(words, 1), words.get(2), number(words, 3));
-                case "F" -> new Entry.Refused(number(words, 1), words.get(2), rest(words, 3));
-                case "U" -> new Entry.Unknown(number(words, 1), words.get(2), rest(words, 3));
+                case "I" -> new Entry.Invoked(number(words, 1), name(words, 2), number(words, 3), once(words.get(4)));
+                case "A" -> new Entry.Acknowledged(number(words, 1), name(words, 2), place(words, 3));
+                case "S" -> new Entry.Settled(number(words, 1), name(words, 2), number(words, 3));
+                case "F" -> new Entry.Refused(number(words, 1), name(words, 2), rest(words, 3));
+                case "U" -> new Entry.Unknown(number(words, 1), name(words, 2), rest(words, 3));
                 case "R" ->
-                    new Entry.Read(number(words, 1), words.get(2), place(words, 3), words.get(5), number(words, 6));
+                    new Entry.Read(number(words, 1), name(words, 2), place(words, 3), name(words, 5), number(words, 6));
                 case "G" ->
                     new Entry.Delivered(
-                            number(words, 1), words.get(2), place(words, 3), words.get(5), number(words, 6));
-                case "H" -> new Entry.Held(words.get(1), place(words, 2), words.get(4), number(words, 5));
+                            number(words, 1), name(words, 2), place(words, 3), name(words, 5), number(words, 6));
+                case "H" -> new Entry.Held(name(words, 1), place(words, 2), name(words, 4), number(words, 5));
                 case "L" ->
                     new Entry.LogPiece(
-                            words.get(1), words.get(2), number(words, 3), number(words, 4), number(words, 5));
+                            name(words, 1), name(words, 2), number(words, 3), number(words, 4), number(words, 5));
                 case "N" -> new Entry.Note(number(words, 1), rest(words, 2));
                 default -> throw new IllegalArgumentException("no kind of entry");
             };
@@ -113,8 +123,12 @@ public final class EntryLine {
         return Long.parseLong(words.get(at));
     }
 
-    private static Place place(List<String> words, int at) {
-        return new Place(words.get(at), number(words, at + 1));
+    private String name(List<String> words, int at) {
+        return names.computeIfAbsent(words.get(at), first -> first);
+    }
+
+    private Place place(List<String> words, int at) {
+        return places.computeIfAbsent(new Place(name(words, at), number(words, at + 1)), first -> first);
     }
 
     private static String rest(List<String> words, int from) {

@@ -35,10 +35,10 @@ public final class HistoryFile implements Consumer<Entry>, AutoCloseable {
         }
     }
 
-    /** Everything of a history, in its order, in memory: some 200 bytes an entry. */
+    /** Everything of a history, in its order, in memory. */
     public static List<Entry> read(Path path) {
         try (Stream<String> lines = Files.lines(path)) {
-            return lines.map(EntryLine::parse).toList();
+            return lines.map(new EntryLine()::read).toList();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the history " + path, e);
         }

@@ -9,7 +9,6 @@ import io.ringmq.chaos.campaign.CampaignResult;
 import io.ringmq.chaos.check.Checker;
 import io.ringmq.chaos.check.Report;
 import io.ringmq.chaos.fault.FaultKind;
-import io.ringmq.chaos.history.HistoryFile;
 import io.ringmq.chaos.workload.WorkloadOptions;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -101,7 +100,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         Path history = check;
         if (history != null) {
-            Report report = Checker.check(HistoryFile.read(history));
+            Report report = Checker.check(history);
             System.out.println(report);
             return report.isClean() ? 0 : EXIT_ANOMALY;
         }

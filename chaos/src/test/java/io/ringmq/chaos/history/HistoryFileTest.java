@@ -1,10 +1,13 @@
 package io.ringmq.chaos.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,19 @@ class HistoryFileTest {
             entries.forEach(file);
         }
         assertEquals(entries, HistoryFile.read(path));
+    }
+
+    @Test
+    void whatLinesRepeatIsInMemoryOnce() throws IOException {
+        Path path = Files.writeString(dir.resolve("history"), "H n0 q 1 a 11\nH n1 q 1 a 11\nH n0 q 2 b 12\n");
+
+        List<Entry.Held> held =
+                HistoryFile.read(path).stream().map(Entry.Held.class::cast).toList();
+
+        assertSame(held.get(0).id(), held.get(1).id());
+        assertSame(held.get(0).place(), held.get(1).place());
+        assertSame(held.get(0).replica(), held.get(2).replica());
+        assertSame(held.get(0).place().queue(), held.get(2).place().queue());
     }
 
     @Test
