@@ -40,6 +40,7 @@ final class LeaderEligibility {
     private @Nullable Sight progress;
     private long lookedMs = -1;
     private long progressMs;
+    private long pausedInWriteMs;
     private long stuckAdviceMs;
     private long reasonAdviceMs = Long.MIN_VALUE / 2;
     private long restUntilMs = Long.MIN_VALUE;
@@ -101,7 +102,7 @@ final class LeaderEligibility {
     }
 
     private Advice adviceOnProgress(Sight sight) {
-        forgivePause(sight.nowMs);
+        forgivePause(sight.nowMs, sight.writeMs);
         if (isProgress(sight)) {
             progress = sight;
             progressMs = sight.nowMs;
@@ -113,7 +114,7 @@ final class LeaderEligibility {
         if (stuckMs >= limits.stopAfterMs()) {
             return Advice.STOP;
         }
-        boolean stuck = stuckMs >= limits.handOverAfterMs() || sight.writeMs >= limits.handOverAfterMs();
+        boolean stuck = stuckMs >= limits.handOverAfterMs() || writeHangs(sight);
         if (!stuck || sight.nowMs - stuckAdviceMs < limits.handOverAfterMs()) {
             return Advice.GO_ON;
         }
@@ -121,15 +122,20 @@ final class LeaderEligibility {
         return Advice.HAND_OVER;
     }
 
-    private void forgivePause(long nowMs) {
+    private void forgivePause(long nowMs, long writeMs) {
         long gapMs = lookedMs < 0 ? 0 : nowMs - lookedMs;
-        if (gapMs > PAUSE_LOOKS * limits.everyMs()) {
-            progressMs += gapMs;
-        }
+        long pauseMs = gapMs > PAUSE_LOOKS * limits.everyMs() ? gapMs : 0;
+        progressMs += pauseMs;
+        boolean sameWrite = writeMs > gapMs;
+        pausedInWriteMs = Math.min(writeMs, pauseMs + (sameWrite ? pausedInWriteMs : 0));
         if (lookedMs < 0) {
             stuckAdviceMs = nowMs - limits.handOverAfterMs();
         }
         lookedMs = nowMs;
+    }
+
+    private boolean writeHangs(Sight sight) {
+        return sight.writeMs - pausedInWriteMs >= limits.handOverAfterMs();
     }
 
     private boolean isProgress(Sight sight) {
@@ -142,7 +148,7 @@ final class LeaderEligibility {
     }
 
     private @Nullable String reason(Sight sight) {
-        if (sight.writeMs >= limits.handOverAfterMs()) {
+        if (writeHangs(sight)) {
             return "a write to its log has been under way for " + sight.writeMs + " ms";
         }
         return sight.nowMs < restUntilMs ? "it could not make progress a moment ago" : ownersReason.get();

@@ -163,6 +163,26 @@ class LeaderEligibilityTest {
         }
 
         @Test
+        void aWriteIsNotBlamedForTheTimeThatTheProcessStoodStill() {
+            look(0, 1, 1_000, true);
+            for (long nowMs = 35_000; nowMs < 39_000; nowMs += 500) {
+                assertEquals(Advice.GO_ON, look(nowMs, 1, nowMs + 1_000, true));
+                assertTrue(eligibility.mayLead());
+            }
+            assertEquals(Advice.HAND_OVER, look(39_000, 1, 40_000, true));
+        }
+
+        @Test
+        void aPauseDoesNotExcuseTheNextWrite() {
+            lead(0);
+            look(35_000, 1, 34_900, true);
+            for (long writeMs = 400; writeMs < 5_000; writeMs += 500) {
+                assertEquals(Advice.GO_ON, look(35_100 + writeMs, 1, writeMs, true));
+            }
+            assertEquals(Advice.HAND_OVER, look(40_100, 1, 5_000, true));
+        }
+
+        @Test
         void aWriteThatHangsOnAFollowerIsAReasonAsLongAsItDoes() {
             look(0, 0, 5_000, true);
             assertFalse(eligibility.mayLead());
