@@ -47,12 +47,13 @@ final class Duel {
         if (!axis.isEmpty()) {
             all.put("axis", axis);
         }
-        try (Side sideA = open(a, workload, plans.a());
-                Side sideB = openBeside(sideA, workload, plans.b())) {
-            warmUp(sideA, rounds.warmupWindows());
-            warmUp(sideB, rounds.warmupWindows());
-            return new Alternation(sideA, sideB, all, plans.a().sizeBytes(), results)
-                    .run(rounds.warmupPairs(), rounds.pairs());
+        try (Side sideA = open(a, workload, plans.a())) {
+            warmUpAndPause(sideA, rounds.warmupWindows());
+            try (Side sideB = openBeside(sideA, workload, plans.b())) {
+                warmUpAndPause(sideB, rounds.warmupWindows());
+                return new Alternation(sideA, sideB, all, plans.a().sizeBytes(), results)
+                        .run(rounds.warmupPairs(), rounds.pairs());
+            }
         }
     }
 
@@ -68,11 +69,7 @@ final class Duel {
         }
     }
 
-    private static void warmUp(Side side, int windows) {
-        if (windows == 0) {
-            return;
-        }
-        side.resume();
+    private static void warmUpAndPause(Side side, int windows) {
         try {
             for (int i = 0; i < windows; i++) {
                 side.measure();
@@ -92,12 +89,14 @@ final class Duel {
                 : open(b, workload, plan);
     }
 
+    /** Leaves the side running. */
     private static Side open(Contestant contestant, Workload workload, LoadPlan plan) {
         contestant.system().resume();
         try {
             return Sides.start(contestant, workload, plan);
-        } finally {
+        } catch (RuntimeException e) {
             contestant.system().pause();
+            throw e;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringmq.bench.compare;
 
 import io.ringmq.bench.process.EventProcess;
+import io.ringmq.bench.process.Signal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,11 +51,13 @@ final class LoadSide implements Side {
 
     @Override
     public void resume() {
+        load.signal(Signal.CONT);
         contestant.system().resume();
     }
 
     @Override
     public void pause() {
+        load.signal(Signal.STOP);
         contestant.system().pause();
     }
 

@@ -3,6 +3,7 @@ package io.ringmq.bench.compare;
 import io.ringmq.bench.process.AwaitException;
 import io.ringmq.bench.process.Event;
 import io.ringmq.bench.process.EventProcess;
+import io.ringmq.bench.process.Signal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,16 @@ final class WindowedLoad implements AutoCloseable {
 
     /** A window that has ended: what the load generator said of it, and what follows from that. */
     private record Window(Event end, Map<String, Double> metrics) {}
+
+    /**
+     * Stops or continues the load generator along with its system. A client of a stopped system would connect again and
+     * again, and RocketMQ then counts one consumer several times and leaves queues unread.
+     */
+    void signal(Signal signal) {
+        if (!contestant.system().keepsRunning()) {
+            load.signal(signal);
+        }
+    }
 
     @Override
     public void close() {

@@ -139,6 +139,13 @@ public final class EventProcess implements AutoCloseable {
         return new AwaitException("interrupted");
     }
 
+    /** Sends the program a signal, unless it has ended. */
+    public void signal(Signal signal) {
+        if (process.isAlive()) {
+            signal.send(List.of(process.pid()));
+        }
+    }
+
     @Override
     public void close() {
         process.destroyForcibly();

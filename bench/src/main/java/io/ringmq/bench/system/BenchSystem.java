@@ -43,6 +43,11 @@ public interface BenchSystem extends Replicas, AutoCloseable {
     /** Stops every process (SIGSTOP), so that it costs nothing while another system is measured. */
     void pause();
 
+    /** Whether {@link #pause} leaves it running. */
+    default boolean keepsRunning() {
+        return false;
+    }
+
     /**
      * Lets every process go on (SIGCONT) and waits until the system has been whole for some seconds.
      *

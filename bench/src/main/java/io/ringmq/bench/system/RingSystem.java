@@ -1,6 +1,7 @@
 package io.ringmq.bench.system;
 
 import io.ringmq.admin.cluster.AdminClient;
+import io.ringmq.admin.cluster.AdminException;
 import io.ringmq.bench.cluster.ClusterSecurity;
 import io.ringmq.bench.cluster.ClusterSpec;
 import io.ringmq.bench.cluster.LocalCluster;
@@ -160,6 +161,11 @@ public final class RingSystem implements BenchSystem {
     }
 
     @Override
+    public boolean keepsRunning() {
+        return shared;
+    }
+
+    @Override
     public void resume() {
         if (shared) {
             return;
@@ -175,11 +181,19 @@ public final class RingSystem implements BenchSystem {
 
     /** The pause causes an election, and another leader would begin the window with code that it has never run. */
     private void handBack(int node) {
+        await.until("node " + node + " to lead again", PeerSystem.WHOLE_TIMEOUT, () -> takesOver(node));
+        awaitSteady();
+    }
+
+    /** A node that led while its disk was slow refuses for a minute. */
+    private boolean takesOver(int node) {
         ClusterSpec spec = cluster.spec();
         try (AdminClient admin = cluster.admin()) {
             admin.transferLeader(admin.ring(spec.ringName(RING)), spec.raftAddress(node));
+            return true;
+        } catch (AdminException refused) {
+            return false;
         }
-        awaitSteady();
     }
 
     private void awaitSteady() {
