@@ -181,18 +181,27 @@ public final class RingSystem implements BenchSystem {
 
     /** The pause causes an election, and another leader would begin the window with code that it has never run. */
     private void handBack(int node) {
-        await.until("node " + node + " to lead again", PeerSystem.WHOLE_TIMEOUT, () -> takesOver(node));
+        if (!await.holds(PeerSystem.WHOLE_TIMEOUT, () -> takesOver(node))) {
+            // The last attempt fails with the ring's reason.
+            transferTo(node);
+        }
         awaitSteady();
     }
 
     /** A node that led while its disk was slow refuses for a minute. */
     private boolean takesOver(int node) {
-        ClusterSpec spec = cluster.spec();
-        try (AdminClient admin = cluster.admin()) {
-            admin.transferLeader(admin.ring(spec.ringName(RING)), spec.raftAddress(node));
+        try {
+            transferTo(node);
             return true;
         } catch (AdminException refused) {
             return false;
+        }
+    }
+
+    private void transferTo(int node) {
+        ClusterSpec spec = cluster.spec();
+        try (AdminClient admin = cluster.admin()) {
+            admin.transferLeader(admin.ring(spec.ringName(RING)), spec.raftAddress(node));
         }
     }
 
