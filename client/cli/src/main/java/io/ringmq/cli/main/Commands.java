@@ -7,6 +7,7 @@ import io.ringmq.cli.admin.MessageCommand;
 import io.ringmq.cli.admin.TopicCommand;
 import io.ringmq.cli.admin.UserCommand;
 import io.ringmq.cli.consume.ConsumeCommand;
+import io.ringmq.cli.migrate.MigrateCommand;
 import io.ringmq.cli.produce.ProduceCommand;
 import io.ringmq.cli.profile.ProfileCommand;
 import io.ringmq.cli.session.Session;
@@ -24,6 +25,7 @@ final class Commands {
             "message",
             "user",
             "acl",
+            "migrate",
             "profile",
             "completion",
             "broker",
@@ -45,6 +47,7 @@ final class Commands {
             case "message" -> new MessageCommand(session);
             case "user" -> new UserCommand(session);
             case "acl" -> new AclCommand(session);
+            case "migrate" -> MigrateCommand.create(session);
             case "profile" -> new ProfileCommand(session);
             case "completion" -> new CompletionCommand(session);
             case "version" -> new VersionCommand(session);

@@ -1,0 +1,5 @@
+/** The move from Apache RocketMQ. */
+@NullMarked
+package io.ringmq.cli.migrate;
+
+import org.jspecify.annotations.NullMarked;
