@@ -13,6 +13,7 @@ import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.raft.ProposalCallback;
 import io.ringmq.raft.ProposalException;
 import io.ringmq.raft.RaftGroup;
+import io.ringmq.raft.rpc.Introduction;
 import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a new leader writes first: where clients reach it, and the topics and groups every ring has. The first leader of a ring gives it the latest feature level, if all founders support that. */
+/** What a new leader writes first: where clients reach it, and the topics and groups every ring has. The first leader of a ring gives it the highest feature level that all founders support. */
 final class Announcement {
     private static final Logger LOG = LoggerFactory.getLogger(Announcement.class);
     private static final long RETRY_MS = 100;
@@ -47,8 +48,9 @@ final class Announcement {
         }
         boolean founding = catalog.leaderAddress() == null;
         List<ProposedRecord> records = records(term);
-        if (founding && allSupportLatest()) {
-            records.add(0, new FeatureLevel.Raise(FeatureLevel.LATEST).toRecord());
+        int level = commonLevel();
+        if (founding && level > FeatureLevel.FIRST && allSupport(level)) {
+            records.add(0, new FeatureLevel.Raise(level).toRecord());
         } else if (founding) {
             raiseOnceAllHaveTold(term);
         }
@@ -75,23 +77,29 @@ final class Announcement {
         group.propose(records, outcome, Runnable::run);
     }
 
-    private boolean allSupportLatest() {
-        return levels.obstacles(group.membership().introductions().known(), FeatureLevel.LATEST)
+    /** The highest level of this node and of the members that have told theirs. */
+    private int commonLevel() {
+        return group.membership().introductions().known().values().stream()
+                .mapToInt(Introduction::maxLevel)
+                .reduce(FeatureLevel.LATEST, Math::min);
+    }
+
+    private boolean allSupport(int level) {
+        return levels.obstacles(group.membership().introductions().known(), level)
                 .isEmpty();
     }
 
-    /** A founder may lead before it has heard of all others. If one of them is older, the level is left to the operator. */
+    /** A founder may lead before it has heard of all others. */
     private void raiseOnceAllHaveTold(long term) {
-        boolean older = group.membership().introductions().known().values().stream()
-                .anyMatch(member -> !member.supports(FeatureLevel.LATEST));
-        if (older || !group.isLeader() || group.term() != term || levels.current() == FeatureLevel.LATEST) {
+        int level = commonLevel();
+        if (!group.isLeader() || group.term() != term || levels.current() >= level) {
             return;
         }
         Runnable again = () -> {
             Timer.Timeout unused = timer.after(RETRY_MS, () -> raiseOnceAllHaveTold(term));
         };
-        if (allSupportLatest()) {
-            propose(List.of(new FeatureLevel.Raise(FeatureLevel.LATEST).toRecord()), again);
+        if (allSupport(level)) {
+            propose(List.of(new FeatureLevel.Raise(level).toRecord()), again);
         } else {
             again.run();
         }

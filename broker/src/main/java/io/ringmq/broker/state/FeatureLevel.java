@@ -19,11 +19,14 @@ public final class FeatureLevel implements StatePart {
     /** What release 0.1.0 writes and applies. A ring without a record of its level has this one. */
     public static final int FIRST = 1;
 
-    /** What release 0.2.0 adds. */
+    /** Release 0.2.0: settings, idle groups, bounds of producers, renewals of pops. */
     public static final int SECOND = 2;
 
+    /** Release 0.2.0: compacted topics and tables. */
+    public static final int THIRD = 3;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = SECOND;
+    public static final int LATEST = THIRD;
 
     private static final byte[] KEY = StateKeys.name("featureLevel");
 

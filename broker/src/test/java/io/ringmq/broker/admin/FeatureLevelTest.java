@@ -99,6 +99,18 @@ class FeatureLevelTest {
     }
 
     @Test
+    void theSecondLevelStaysWhileAMemberLacksTheThird() {
+        group.introductions.told.put(OTHER, new Introduction("0.2.0", 1, FeatureLevel.SECOND, 100, 0, List.of()));
+        raise(2, false, ResponseCode.SUCCESS);
+        assertTrue(raise(3, false, ResponseCode.ILLEGAL_OPERATION).contains("feature levels 1 to 2"));
+        assertTrue(propose(new EncodedRecord(Byte.MAX_VALUE, ByteBuffer.allocate(1)), false)
+                .contains("needs feature level 3, and the ring has level 2"));
+        group.introductions.told.put(OTHER, CURRENT);
+        raise(3, false, ResponseCode.SUCCESS);
+        assertEquals(3, status().level());
+    }
+
+    @Test
     void theLevelIsNeitherLoweredNorRaisedBeyondTheRelease() {
         ring.raiseLevel();
         raise(1, false, ResponseCode.INVALID_PARAMETER);
@@ -111,7 +123,7 @@ class FeatureLevelTest {
     void aRecordAboveTheLevelDoesNotEnterTheLog() {
         long lastIndex = group.log().lastIndex();
         assertEquals(
-                "this needs feature level 2, and the ring has level 1; upgrade all its nodes, then run raft-admin finalize",
+                "this needs feature level 3, and the ring has level 1; upgrade all its nodes, then run raft-admin finalize",
                 propose(new EncodedRecord(Byte.MAX_VALUE, ByteBuffer.allocate(1)), false));
         assertEquals(lastIndex, group.log().lastIndex());
     }
@@ -132,7 +144,7 @@ class FeatureLevelTest {
         assertThrows(AssertionError.class, () -> ring.propose(raise));
         String refusal = String.valueOf(group.status().failure());
         assertTrue(refusal.startsWith(MalformedRecordException.class.getName()), refusal);
-        assertTrue(refusal.contains("the ring has feature level 3"), refusal);
+        assertTrue(refusal.contains("the ring has feature level 4"), refusal);
         assertEquals(FeatureLevel.LATEST, Manifest.LATEST_LEVEL);
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.raft.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class UnequalSettingsTest {
 
     private static boolean hasLatestLevel(Path data) {
         try {
-            return Files.readString(data.resolve("IDENTITY")).startsWith("ringmq-node 2\n");
+            return Files.readString(data.resolve("IDENTITY")).startsWith("ringmq-node " + FeatureLevel.LATEST + "\n");
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -98,14 +98,14 @@ class UpgradeIT {
         void thereAndBack() {
             current.restartNameserver();
             List.of(0, 1).forEach(node -> restart(node, current));
-            assertTrue(admin.run("status").out().contains("feature level 1; raft-admin finalize raises it to 2"));
+            assertTrue(admin.run("status").out().contains("feature level 1; raft-admin finalize raises it to 3"));
             List.of(2, 1, 0).forEach(node -> restart(node, old));
         }
 
         void forGood() {
             List.of(0, 1, 2).forEach(node -> restart(node, current));
             assertTrue(admin.untilDone("finalize", "--yes").out().contains("ring-0 has"));
-            assertTrue(admin.run("status").out().contains("ring-0 has feature level 2\n"));
+            assertTrue(admin.run("status").out().contains("ring-0 has feature level 3\n"));
             goOn();
             current.terminate(1);
             old.launchNode(1);
