@@ -364,6 +364,7 @@
       <modules>
         <module>tests/bench/peers/kafka</module>
         <module>tests/bench/peers/rocketmq</module>
+        <module>tests/bench/peers/rocketmq-proxy</module>
       </modules>
     </profile>
   </profiles>

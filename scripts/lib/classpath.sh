@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by the launchers, from the root of the repository, after toolchain.sh.
 
-readonly RINGMQ_RUN_MODULES="namesrv broker raft/admin client/cli tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5"
+readonly RINGMQ_RUN_MODULES="namesrv broker raft/admin client/cli tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
 readonly RINGMQ_STAMP="target/built.stamp"
 readonly RINGMQ_BUILD_LOG="target/build.log"
 

@@ -13,6 +13,7 @@ ensure_peers() {
     case "$word" in
       kafka) ensure_peer_libraries kafka ;;
       rocketmq-dledger | rocketmq-controller) ensure_peer_libraries rocketmq ;;
+      rocketmq-proxy) ensure_peer_libraries rocketmq && ensure_peer_libraries rocketmq-proxy ;;
       nats) ensure_nats_server ;;
     esac
   done

@@ -32,7 +32,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--a",
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
-            description = "ringmq, rocketmq-dledger, rocketmq-controller, kafka or nats (${DEFAULT-VALUE})")
+            description =
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka or nats (${DEFAULT-VALUE})")
     private SystemKind a = SystemKind.RINGMQ;
 
     @Option(
@@ -45,10 +46,10 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--client-a",
             description =
-                    "stock, sdk or sdk_idempotent, if --a is ringmq; without it, what suits --b (rocketmq: stock)")
+                    "stock, grpc, sdk or sdk_idempotent, if --a is ringmq; without it, what suits --b (rocketmq: stock)")
     private @Nullable LoadClientKind clientA;
 
-    @Option(names = "--client-b", description = "stock, sdk or sdk_idempotent, if --b is ringmq")
+    @Option(names = "--client-b", description = "stock, grpc, sdk or sdk_idempotent, if --b is ringmq")
     private @Nullable LoadClientKind clientB;
 
     @Option(names = "--flush-b", description = "the flush mode of --b, if it is not --flush: what a flush costs")

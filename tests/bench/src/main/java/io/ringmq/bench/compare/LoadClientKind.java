@@ -7,6 +7,8 @@ import java.util.Locale;
 public enum LoadClientKind {
     /** The stock client of RocketMQ. */
     STOCK("rocketmq", "tests/system-tests/stock-client-5.5"),
+    /** RocketMQ's client for gRPC. */
+    GRPC("grpc", "tests/system-tests/stock-client-grpc-5.2"),
     /** Our own. */
     SDK("ringmq", "tests/bench/client-ringmq"),
     /** Our own, whose producers number their messages. */
@@ -41,9 +43,15 @@ public enum LoadClientKind {
     static LoadClientKind of(SystemKind system, SystemKind peer) {
         return switch (system) {
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER -> STOCK;
+            case ROCKETMQ_PROXY -> GRPC;
             case KAFKA -> KAFKA;
             case NATS -> NATS;
-            case RINGMQ -> peer == SystemKind.KAFKA || peer == SystemKind.NATS ? SDK : STOCK;
+            case RINGMQ ->
+                switch (peer) {
+                    case KAFKA, NATS -> SDK;
+                    case ROCKETMQ_PROXY -> GRPC;
+                    default -> STOCK;
+                };
         };
     }
 

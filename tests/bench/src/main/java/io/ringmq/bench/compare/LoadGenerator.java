@@ -34,6 +34,7 @@ public final class LoadGenerator {
         List<String> options = new ArrayList<>(JVM_OPTIONS);
         options.add("-Duser.home=" + dir);
         options.add("-Drocketmq.client.logRoot=" + dir.resolve("rocketmqlogs"));
+        options.add("-Drocketmq.log.root=" + dir.resolve("rocketmqlogs"));
         List<String> command = JavaCommand.of(options, distribution.load(client.module()), MAIN, arguments);
         return EventProcess.start(command, logIn(dir), listener);
     }

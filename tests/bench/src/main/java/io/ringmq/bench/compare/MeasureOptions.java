@@ -89,7 +89,10 @@ final class MeasureOptions {
     Contestant start(SystemKind kind, LoadClientKind client, FlushMode ownFlush) {
         if (!client.speaksTo(kind)) {
             throw new IllegalArgumentException(client.label() + " is no client of " + kind.label()
-                    + "; for ringmq name stock or sdk, for others leave the option out");
+                    + "; for ringmq name stock, grpc or sdk, for others leave the option out");
+        }
+        if (kind == SystemKind.RINGMQ) {
+            return startBuild(client, ownFlush, null, Map.of());
         }
         System.out.println("starting " + kind.label() + ", flush " + ownFlush.word());
         return contestant(kind.start(dir.toAbsolutePath(), ownFlush, await), kind, client);
@@ -99,10 +102,11 @@ final class MeasureOptions {
     Contestant startBuild(LoadClientKind client, FlushMode ownFlush, @Nullable Path home, Map<String, String> keys) {
         Distribution build = home == null ? distribution : new Distribution(home.toAbsolutePath());
         Path own = dir.toAbsolutePath()
-                .resolve("ringmq-b-" + ownFlush.word() + "-" + await.clock().millis());
+                .resolve("ringmq-" + ownFlush.word() + "-" + await.clock().millis());
         System.out.println("starting ringmq of " + build.home() + ", flush " + ownFlush.word()
                 + (keys.isEmpty() ? "" : ", " + keys));
-        RingSystem system = RingSystem.start(RingSystem.spec(own, ownFlush).withBrokerKeys(keys), build, await);
+        ClusterSpec spec = RingSystem.spec(own, ownFlush).withBrokerKeys(keys);
+        RingSystem system = RingSystem.start(client == LoadClientKind.GRPC ? spec.withGrpc() : spec, build, await);
         return contestant(system, SystemKind.RINGMQ, client);
     }
 

@@ -23,7 +23,8 @@ public final class RunCommand implements Callable<Integer> {
             names = "--system",
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
-            description = "ringmq, rocketmq-dledger, rocketmq-controller, kafka or nats (${DEFAULT-VALUE})")
+            description =
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka or nats (${DEFAULT-VALUE})")
     private SystemKind system = SystemKind.RINGMQ;
 
     @Option(names = "--client", description = "stock (default) or sdk, if --system is ringmq")

@@ -16,6 +16,7 @@ public interface BenchSystem extends Replicas, AutoCloseable {
      *
      * <pre>
      * RingMQ, RocketMQ   HOST:PORT of the nameserver
+     * with gRPC          HOST:PORT of a follower, or of the proxy
      * Kafka              HOST:PORT,HOST:PORT,HOST:PORT (bootstrap.servers)
      * NATS               nats://HOST:PORT,nats://HOST:PORT,nats://HOST:PORT
      * </pre>

@@ -3,6 +3,7 @@ package io.ringmq.bench.system;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** What is particular to a system whose processes {@link PeerSystem} runs. */
@@ -18,6 +19,11 @@ interface Peer extends AutoCloseable {
 
     /** All processes in the order in which they start; those of the nodes are named by {@link PeerSystem#nodeName}. */
     List<Server> servers();
+
+    /** The process between clients and nodes, if there is one. It starts when the nodes are whole. */
+    default Optional<Server> proxy() {
+        return Optional.empty();
+    }
 
     /** Asks for a topic; false if the system is not able to create it now. */
     boolean createTopic(String topic, int queues);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A system that is not ours, in a directory of its own. */
 final class PeerSystem implements BenchSystem {
@@ -53,8 +54,9 @@ final class PeerSystem implements BenchSystem {
         boolean whole = false;
         try {
             peer.prepare();
-            system.startAll();
+            system.start(peer.servers());
             system.awaitWhole();
+            system.start(peer.proxy().stream().toList());
             whole = true;
             return system;
         } catch (IOException e) {
@@ -78,10 +80,9 @@ final class PeerSystem implements BenchSystem {
         return System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version");
     }
 
-    private void startAll() {
+    private void start(List<Peer.Server> servers) {
         Map<Peer.Server, Daemon.Starting> starting = new LinkedHashMap<>();
-        peer.servers()
-                .forEach(server -> starting.put(server, daemon(server.name()).start(server.command())));
+        servers.forEach(server -> starting.put(server, daemon(server.name()).start(server.command())));
         starting.forEach((server, process) -> process.awaitReady(server.readyLine(), START_TIMEOUT, await));
     }
 
@@ -111,7 +112,9 @@ final class PeerSystem implements BenchSystem {
 
     @Override
     public List<Long> brokerPids() {
-        return pids(IntStream.range(0, NODES).mapToObj(PeerSystem::nodeName).toList());
+        return pids(Stream.concat(
+                IntStream.range(0, NODES).mapToObj(PeerSystem::nodeName),
+                peer.proxy().stream().map(Peer.Server::name)));
     }
 
     @Override
@@ -160,16 +163,19 @@ final class PeerSystem implements BenchSystem {
     }
 
     private void killAll() {
-        peer.servers().forEach(server -> daemon(server.name()).kill());
+        allNames().forEach(name -> daemon(name).kill());
     }
 
     private List<Long> allPids() {
-        return pids(peer.servers().stream().map(Peer.Server::name).toList());
+        return pids(allNames());
     }
 
-    private List<Long> pids(List<String> names) {
-        return names.stream()
-                .flatMap(name -> daemon(name).process().stream())
+    private Stream<String> allNames() {
+        return Stream.concat(peer.servers().stream(), peer.proxy().stream()).map(Peer.Server::name);
+    }
+
+    private List<Long> pids(Stream<String> names) {
+        return names.flatMap(name -> daemon(name).process().stream())
                 .map(ProcessHandle::pid)
                 .toList();
     }

@@ -10,7 +10,7 @@ public interface Replicas {
     /** How many replicas every system has. */
     int NODES = 3;
 
-    /** Process ids of the replicas that run, by node; nameservers and controllers of their own are left out. */
+    /** Process ids of the replicas that run, by node, and then that of a proxy; nameservers and controllers of their own are left out. */
     List<Long> brokerPids();
 
     /**

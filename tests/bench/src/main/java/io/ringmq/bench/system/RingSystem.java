@@ -88,7 +88,10 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
 
     @Override
     public String address() {
-        return cluster.spec().namesrvAddress();
+        // Two of three gRPC clients have a follower as their node, which is the dearer way.
+        return cluster.spec().hasGrpc()
+                ? cluster.spec().grpcAddress((leaderNode("") + 1) % NODES)
+                : cluster.spec().namesrvAddress();
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * port of                            is
  * nameserver                         basePort + 50
  * controller, in the nameserver      basePort + 51
+ * proxy, gRPC and remoting           basePort + 52, + 53
  * node i, clients, "fast" listener   basePort + 10 i      (always two below the other)
  * node i, clients                    basePort + 10 i + 2
  * node i, replication (HA)           basePort + 10 i + 3
@@ -20,12 +21,14 @@ import java.util.stream.Stream;
  * </pre>
  *
  * @param dir of the system
- * @param replication {@link SystemKind#ROCKETMQ_DLEDGER} or {@link SystemKind#ROCKETMQ_CONTROLLER}
+ * @param replication one of RocketMQ's kinds; the brokers behind a proxy are in controller mode
  */
 record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode flush) {
     private static final int PORTS_PER_NODE = 10;
     private static final int NAMESRV = 50;
     private static final int CONTROLLER = 51;
+    private static final int PROXY_GRPC = 52;
+    private static final int PROXY_REMOTING = 53;
     private static final int CLIENTS = 2;
     private static final int HA = 3;
     private static final int DLEDGER = 4;
@@ -44,12 +47,31 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
         Stream<Integer> nodes = IntStream.range(0, Replicas.NODES)
                 .boxed()
                 .flatMap(node -> Stream.of(0, CLIENTS, HA, DLEDGER).map(p -> basePort + PORTS_PER_NODE * node + p));
-        return Stream.concat(Stream.of(basePort + NAMESRV, basePort + CONTROLLER), nodes)
+        return Stream.concat(
+                        Stream.of(NAMESRV, CONTROLLER, PROXY_GRPC, PROXY_REMOTING)
+                                .map(p -> basePort + p),
+                        nodes)
                 .toList();
     }
 
     boolean isDLedger() {
         return replication == SystemKind.ROCKETMQ_DLEDGER;
+    }
+
+    boolean hasProxy() {
+        return replication == SystemKind.ROCKETMQ_PROXY;
+    }
+
+    String proxyAddress() {
+        return "127.0.0.1:" + (basePort + PROXY_GRPC);
+    }
+
+    /** The settings of the proxy, in JSON. It has none for the address to listen on. */
+    String proxy() {
+        return """
+                {"rocketMQClusterName": "PeerCluster", "proxyMode": "cluster", "namesrvAddr": "%s",
+                 "grpcServerPort": %d, "remotingListenPort": %d, "localServeAddr": "127.0.0.1"}
+                """.formatted(namesrvAddress(), basePort + PROXY_GRPC, basePort + PROXY_REMOTING);
     }
 
     /** What the three brokers are called together. */

@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** Apache RocketMQ, replicated by DLedger or by its controller mode. */
+/** Apache RocketMQ, replicated by DLedger or by its controller mode, and with a proxy for gRPC if asked. */
 final class RocketMqPeer implements Peer {
     private static final String PEER = "rocketmq";
     private static final String NAMESERVER = "namesrv";
+    private static final String PROXY = "rocketmq-proxy";
+    private static final String PROXY_MAIN = "org.apache.rocketmq.proxy.ProxyStartup";
     private static final String NAMESERVER_MAIN = "org.apache.rocketmq.namesrv.NamesrvStartup";
     private static final String BROKER_MAIN = "org.apache.rocketmq.broker.BrokerStartup";
     private static final int READ_WRITE = 6;
@@ -48,7 +50,7 @@ final class RocketMqPeer implements Peer {
 
     @Override
     public String address() {
-        return config.namesrvAddress();
+        return config.hasProxy() ? config.proxyAddress() : config.namesrvAddress();
     }
 
     @Override
@@ -71,6 +73,12 @@ final class RocketMqPeer implements Peer {
         facts.put(
                 "deviations from defaults",
                 "sendMessageThreadPoolNums=16, waitTimeMillsInSendQueue=5000, larger pulls allowed, no timeouts for silence");
+        if (config.hasProxy()) {
+            facts.put(
+                    "proxy",
+                    distribution.peerArtifact(PROXY, PROXY)
+                            + ", one process with default settings; counted with the brokers");
+        }
         return facts;
     }
 
@@ -89,6 +97,9 @@ final class RocketMqPeer implements Peer {
         for (int node = 0; node < Replicas.NODES; node++) {
             Files.writeString(config.file(PeerSystem.nodeName(node)), config.broker(node));
         }
+        if (config.hasProxy()) {
+            Files.writeString(config.file(PROXY), config.proxy());
+        }
     }
 
     @Override
@@ -101,13 +112,33 @@ final class RocketMqPeer implements Peer {
         return servers;
     }
 
+    @Override
+    public Optional<Server> proxy() {
+        if (!config.hasProxy()) {
+            return Optional.empty();
+        }
+        List<String> command = JavaCommand.of(
+                options(PROXY, PeerSystem.BROKER_JVM_OPTIONS),
+                distribution.peer(PROXY),
+                PROXY_MAIN,
+                List.of("-pc", config.file(PROXY).toString()));
+        return Optional.of(new Server(PROXY, command, "startup successfully"));
+    }
+
     private Server server(String name, List<String> jvmOptions, String mainClass) {
+        List<String> arguments = List.of("-c", config.file(name).toString());
+        return new Server(
+                name,
+                JavaCommand.of(options(name, jvmOptions), distribution.peer(PEER), mainClass, arguments),
+                "boot success");
+    }
+
+    private List<String> options(String name, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
         // Its logs and some of its state go below the home directory of the user.
         options.add("-Duser.home=" + config.dataDir(name));
         options.add("-Drocketmq.home.dir=" + config.dir());
-        List<String> arguments = List.of("-c", config.file(name).toString());
-        return new Server(name, JavaCommand.of(options, distribution.peer(PEER), mainClass, arguments), "boot success");
+        return options;
     }
 
     @Override

@@ -13,6 +13,7 @@ public enum SystemKind {
     RINGMQ,
     ROCKETMQ_DLEDGER,
     ROCKETMQ_CONTROLLER,
+    ROCKETMQ_PROXY,
     KAFKA,
     NATS;
 
@@ -59,7 +60,8 @@ public enum SystemKind {
         Function<Peer, BenchSystem> start = peer -> PeerSystem.start(peer, systemDir, flush, await);
         return switch (this) {
             case RINGMQ -> RingSystem.start(RingSystem.spec(systemDir, flush), await);
-            case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER -> start.apply(new RocketMqPeer(this, systemDir, flush, build));
+            case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER, ROCKETMQ_PROXY ->
+                start.apply(new RocketMqPeer(this, systemDir, flush, build));
             case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, build, await));
             case NATS -> start.apply(new NatsPeer(systemDir, build, await));
         };

@@ -20,7 +20,7 @@ class RocketMqConfigTest {
 
     @Test
     void everyPortIsInTheLayoutOnce() throws IOException {
-        assertEquals(14, new HashSet<>(RocketMqConfig.ports(20_000)).size());
+        assertEquals(16, new HashSet<>(RocketMqConfig.ports(20_000)).size());
         Properties properties = properties(dLedger.broker(2));
         assertEquals("20022", properties.getProperty("listenPort"));
         assertEquals("20023", properties.getProperty("haListenPort"));

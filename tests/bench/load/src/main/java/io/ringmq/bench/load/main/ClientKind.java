@@ -2,6 +2,7 @@ package io.ringmq.bench.load.main;
 
 import io.ringmq.bench.load.client.Endpoint;
 import io.ringmq.bench.load.client.LoadClient;
+import io.ringmq.bench.load.grpc.GrpcClient;
 import io.ringmq.bench.load.kafka.KafkaClient;
 import io.ringmq.bench.load.nats.NatsClient;
 import io.ringmq.bench.load.ringmq.RingMqClient;
@@ -13,6 +14,12 @@ enum ClientKind {
         @Override
         LoadClient connect(Endpoint endpoint) {
             return new RocketMqClient(endpoint);
+        }
+    },
+    GRPC {
+        @Override
+        LoadClient connect(Endpoint endpoint) {
+            return new GrpcClient(endpoint);
         }
     },
     RINGMQ {

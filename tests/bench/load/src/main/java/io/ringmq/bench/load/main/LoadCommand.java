@@ -10,6 +10,7 @@ import io.ringmq.bench.load.report.IdLog;
 import io.ringmq.bench.load.workload.ClosedLoop;
 import io.ringmq.bench.load.workload.Drain;
 import io.ringmq.bench.load.workload.Fill;
+import io.ringmq.bench.load.workload.Flow;
 import io.ringmq.bench.load.workload.Groups;
 import io.ringmq.bench.load.workload.OpenLoop;
 import io.ringmq.bench.load.workload.Phases;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Mixin;
 final class LoadCommand implements Callable<Integer> {
     private static final int BATCH_THREADS = 16;
     private static final int STREAM_THREADS = 4;
+    private static final int FLOW_MAX_LAG = 2_000;
 
     @Mixin
     private LoadOptions options = new LoadOptions();
@@ -57,7 +59,7 @@ final class LoadCommand implements Callable<Integer> {
         switch (options.workload) {
             case STREAM -> stream();
             case READ -> read();
-            case SYNC, ASYNC, BATCH, LATENCY, FILL, DRAIN -> {
+            case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN -> {
                 try (Workload workload = workload()) {
                     Commands asked = options.pauseOnStdin ? commands : null;
                     new Windows(events, asked, options.runs(), options.turns()::next).run(workload);
@@ -81,6 +83,13 @@ final class LoadCommand implements Callable<Integer> {
                 ClosedLoop.groups(
                                 senders(Style.GROUPED), phases, timeline, options.threads(BATCH_THREADS), options.batch)
                         .with(options.turns());
+            case FLOW ->
+                new Flow(
+                        senders(Style.PROMPT),
+                        client(),
+                        new Flow.Shape(options.threads(1), groups(0), FLOW_MAX_LAG),
+                        phases,
+                        timeline);
             case LATENCY -> latency(phases);
             case FILL ->
                 new Fill(

@@ -75,7 +75,7 @@ final class LoadOptions {
     @Option(names = "--count", defaultValue = "0", description = "messages of fill, drain and read")
     long count;
 
-    @Option(names = "--groups", defaultValue = "1", description = "consumer groups of latency and drain")
+    @Option(names = "--groups", defaultValue = "1", description = "consumer groups of flow, latency and drain")
     int groups;
 
     @Option(names = "--connections", defaultValue = "1", description = "client instances that the threads share")

@@ -5,6 +5,7 @@ enum WorkloadKind {
     SYNC,
     ASYNC,
     BATCH,
+    FLOW,
     LATENCY,
     FILL,
     DRAIN,

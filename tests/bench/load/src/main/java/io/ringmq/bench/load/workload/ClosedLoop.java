@@ -21,8 +21,7 @@ public final class ClosedLoop implements Workload {
     private final Timeline timeline;
     private @Nullable Turns turns;
 
-    private ClosedLoop(
-            Senders senders, List<? extends Loop> loops, int messagesPerSample, Phases phases, Timeline timeline) {
+    ClosedLoop(Senders senders, List<? extends Loop> loops, int messagesPerSample, Phases phases, Timeline timeline) {
         this.senders = senders;
         this.loops = loops;
         this.messagesPerSample = messagesPerSample;

@@ -23,13 +23,20 @@ final class SyncLoop implements Loop {
 
     @Override
     public void once(Samples samples) throws InterruptedException {
+        sendOne(samples);
+    }
+
+    /** Returns whether the message was acknowledged. */
+    boolean sendOne(Samples samples) throws InterruptedException {
         long startNs = timeline.nowNs();
         try {
             sender.send(bodies.next(startNs));
             samples.record(timeline.nowNs() - startNs);
+            return true;
         } catch (SendFailedException e) {
             samples.fail(SendFailedException.reason(e));
             timeline.waitUntil(timeline.nowNs() + PAUSE_AFTER_FAILURE_NS);
+            return false;
         }
     }
 
