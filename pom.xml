@@ -47,6 +47,8 @@
     <module>tests/system-tests/stock-client-5.5</module>
     <module>tests/system-tests/stock-client-grpc-5.0</module>
     <module>tests/system-tests/stock-client-grpc-5.2</module>
+    <module>tests/bench/peers/rocketmq</module>
+    <module>tests/bench/peers/rocketmq-4.9</module>
     <module>tests/system-tests/stock-programs</module>
     <module>tests/system-tests</module>
   </modules>
@@ -359,11 +361,10 @@
       <properties><test.compilerLevel>4</test.compilerLevel></properties>
     </profile>
     <profile>
-      <!-- Servers that benchmarks compare with: about 150 MB of libraries, so only scripts/bench asks for them. -->
+      <!-- Servers that only benchmarks start: their libraries are large, so only scripts/bench asks for them. -->
       <id>peers</id>
       <modules>
         <module>tests/bench/peers/kafka</module>
-        <module>tests/bench/peers/rocketmq</module>
         <module>tests/bench/peers/rocketmq-proxy</module>
       </modules>
     </profile>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only resolves what Apache RocketMQ 5.5.0's broker and nameserver have on their class path, into target/lib. Built on
-     demand (profile peers). It has no parent on purpose: RingMQ's managed versions must not reach a peer. -->
+<!-- Only resolves what Apache RocketMQ 5.5.0's broker and nameserver have on their class path, into target/lib, for
+     benchmarks and system tests. It has no parent on purpose: RingMQ's managed versions must not reach a peer. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

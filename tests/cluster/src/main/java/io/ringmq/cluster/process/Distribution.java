@@ -95,6 +95,11 @@ public record Distribution(Path home) {
         return peerLibraries(name).resolve("*").toString();
     }
 
+    /** The libraries of a peer's server, behind the programs of tests/system-tests/stock-programs. */
+    public String peerWithPrograms(String name) {
+        return jar(home.resolve("tests/system-tests/stock-programs")) + ":" + peer(name);
+    }
+
     /** Name and version of a peer's library, such as {@code kafka_2.13-4.3.1}. */
     public String peerArtifact(String peer, String artifact) {
         return only(peerLibraries(peer), artifact + "-\\d.*\\.jar")

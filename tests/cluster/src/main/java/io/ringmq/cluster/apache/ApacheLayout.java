@@ -1,0 +1,160 @@
+package io.ringmq.cluster.apache;
+
+import io.ringmq.cluster.Ports;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The addresses and directories of an Apache RocketMQ nameserver and the brokers of one broker name, and the settings without which
+ * their mode does not work.
+ *
+ * <pre>
+ * port of                            is
+ * nameserver                         basePort + 50
+ * controller, in the nameserver      basePort + 51
+ * node i, clients, "fast" listener   basePort + 10 i      (always two below the other)
+ * node i, clients                    basePort + 10 i + 2
+ * node i, replication (HA)           basePort + 10 i + 3
+ * node i, DLedger                    basePort + 10 i + 4
+ * </pre>
+ *
+ * @param dataDir has a directory for each process
+ */
+public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
+    public static final String CLUSTER = "DefaultCluster";
+    public static final String NAMESERVER = "namesrv";
+    public static final String NAMESERVER_MAIN = "org.apache.rocketmq.namesrv.NamesrvStartup";
+    public static final String BROKER_MAIN = "org.apache.rocketmq.broker.BrokerStartup";
+    /** What both print when they serve. */
+    public static final String READY_LINE = "boot success";
+
+    private static final int PORTS_PER_NODE = 10;
+    private static final int NAMESRV = 50;
+    private static final int CONTROLLER = 51;
+    private static final int CLIENTS = 2;
+    private static final int HA = 3;
+    private static final int DLEDGER = 4;
+
+    /** A layout whose ports are free. */
+    public static ApacheLayout free(ApacheMode mode, Path dataDir) {
+        return new ApacheLayout(mode, dataDir, Ports.freeBase(base -> new ApacheLayout(mode, dataDir, base).ports()));
+    }
+
+    public List<Integer> ports() {
+        Stream<Integer> ofNodes = nodes().boxed()
+                .flatMap(node -> Stream.of(0, CLIENTS, HA, DLEDGER).map(offset -> port(node, offset)));
+        return Stream.concat(Stream.of(basePort + NAMESRV, basePort + CONTROLLER), ofNodes)
+                .toList();
+    }
+
+    public IntStream nodes() {
+        return IntStream.range(0, mode.brokers());
+    }
+
+    public static String nodeName(int node) {
+        return "n" + node;
+    }
+
+    /** What the brokers are called together. */
+    public String brokerName() {
+        return mode == ApacheMode.DLEDGER ? "RaftNode00" : "broker-a";
+    }
+
+    public String namesrvAddress() {
+        return "127.0.0.1:" + (basePort + NAMESRV);
+    }
+
+    public String brokerAddress(int node) {
+        return "127.0.0.1:" + port(node, CLIENTS);
+    }
+
+    /** The node that serves clients at an address. */
+    public int nodeAt(String address) {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        return (port - basePort) / PORTS_PER_NODE;
+    }
+
+    /** The options that keep a process in its directory: its logs and some of its state go below the home of the user. */
+    public List<String> directoryOptions(String process) {
+        return List.of("-Duser.home=" + dataDir.resolve(process), "-Drocketmq.home.dir=" + dataDir.resolve(process));
+    }
+
+    /** Lines of the nameserver's properties file. */
+    public String nameserverSettings() {
+        String settings = """
+                listenPort=%d
+                bindAddress=127.0.0.1
+                """.formatted(basePort + NAMESRV);
+        if (mode != ApacheMode.CONTROLLER) {
+            return settings;
+        }
+        return settings
+                + """
+                enableControllerInNamesrv=true
+                controllerDLegerGroup=group1
+                controllerDLegerPeers=n0-%s
+                controllerDLegerSelfId=n0
+                controllerStorePath=%s
+                """.formatted(controllerAddress(), dataDir.resolve(NAMESERVER).resolve("controller"));
+    }
+
+    /** Lines of a broker's properties file. A later line for the same key replaces one of these. */
+    public String brokerSettings(int node) {
+        Path store = dataDir.resolve(nodeName(node)).resolve("store");
+        return """
+                brokerClusterName=%s
+                brokerName=%s
+                listenPort=%d
+                haListenPort=%d
+                bindAddress=127.0.0.1
+                brokerIP1=127.0.0.1
+                brokerIP2=127.0.0.1
+                namesrvAddr=%s
+                storePathRootDir=%s
+                storePathCommitLog=%s
+                """.formatted(
+                                CLUSTER,
+                                brokerName(),
+                                port(node, CLIENTS),
+                                port(node, HA),
+                                namesrvAddress(),
+                                store,
+                                store.resolve("commitlog"))
+                + replication(node);
+    }
+
+    private String replication(int node) {
+        return switch (mode) {
+            case SINGLE -> "";
+            case MASTER_SLAVE -> "brokerId=%d\nbrokerRole=%s\n".formatted(node, node == 0 ? "ASYNC_MASTER" : "SLAVE");
+            case DLEDGER -> """
+                    enableDLegerCommitLog=true
+                    dLegerGroup=%s
+                    dLegerPeers=%s
+                    dLegerSelfId=%s
+                    """.formatted(brokerName(), dLedgerPeers(), nodeName(node));
+            case CONTROLLER -> """
+                    brokerId=-1
+                    brokerRole=SLAVE
+                    enableControllerMode=true
+                    controllerAddr=%s
+                    """.formatted(controllerAddress());
+        };
+    }
+
+    private String dLedgerPeers() {
+        return nodes().mapToObj(node -> nodeName(node) + "-127.0.0.1:" + port(node, DLEDGER))
+                .collect(Collectors.joining(";"));
+    }
+
+    private String controllerAddress() {
+        return "127.0.0.1:" + (basePort + CONTROLLER);
+    }
+
+    private int port(int node, int offset) {
+        return basePort + PORTS_PER_NODE * node + offset;
+    }
+}
