@@ -66,8 +66,10 @@ enum Disturbance {
         }
     };
 
-    /** The events that change the leader under load. */
-    static final List<Disturbance> FAILOVERS = List.of(LEADER_KILLED, LEADERSHIP_TRANSFERRED, ALL_KILLED);
+    /** The events that change the leader under load; a normal run spares the senders the transfer. */
+    static final List<Disturbance> FAILOVERS = LongRun.ENABLED
+            ? List.of(LEADER_KILLED, LEADERSHIP_TRANSFERRED, ALL_KILLED)
+            : List.of(LEADER_KILLED, ALL_KILLED);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

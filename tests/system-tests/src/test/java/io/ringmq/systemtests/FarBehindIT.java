@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Stock consumers far behind the end of a log that has lost its beginning: where they start and whom they read from. */
+@LongRun
 class FarBehindIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String TOPIC = "behind";

@@ -19,20 +19,20 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are killed while they recover, and while they copy what the leader has no more as a log, under load. */
+@LongRun
 class InterruptedStartIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final int KILLS = LongRun.ENABLED ? 3 : 1;
+    private static final int KILLS = 3;
     /** This JVM may be late, and the node ready by then. */
     private static final int MAX_KILLS = 12;
 
     private static final int JOINER = ClusterSpec.NODES;
     private static final String TOPIC = "interrupted";
-    /** Enough to truncate the log twice. */
     private static final int MESSAGES = 300;
 
     private static final int MESSAGE_BYTES = 64 << 10;
     /** A copy takes at least four seconds for each kill. */
-    private static final String COPY_BYTES_PER_SECOND = LongRun.ENABLED ? "1MiB" : "3MiB";
+    private static final String COPY_BYTES_PER_SECOND = "1MiB";
 
     @Test
     void aNodeThatIsKilledWhileItRecoversOrCopiesIsWholeInTheEnd() {

@@ -91,6 +91,7 @@ class RaftAdminIT {
 
     @Test
     @Order(2)
+    @LongRun
     void noSendFailsWhileEveryNodeIsRestarted() {
         underLoad("restarts", null, () -> {
             Outcome restarted = rollingRestart();
