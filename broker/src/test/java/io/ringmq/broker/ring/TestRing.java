@@ -183,17 +183,7 @@ public final class TestRing implements AutoCloseable {
         this.timer = timer;
         this.files = files;
 
-        RingSettings settings = new RingSettings(
-                identity,
-                autoCreation,
-                delayLevels,
-                new SendLimits(MAX_BODY_BYTES, 1_000, MAX_DELAY_MS),
-                new PullLimits(64, 16 << 10, 64, 25_000, new PullLimits.Answer(32, 16 << 10), 1L << 30),
-                new OffsetCommits.Bounds(100, 4),
-                new WaitingRequests.Bounds(2, 4),
-                TransactionSettings.everyMs(30_000),
-                new RetentionSettings(72, Set.of(4), Long.MAX_VALUE, new RetentionSettings.DiskRatios(75, 85, 90)),
-                List.of());
+        RingSettings settings = settings(identity, autoCreation, delayLevels);
         UniqueMessageIds ids = new UniqueMessageIds(ADDRESS.getAddress(), 1, timer, new Random(1));
         RingRuntime runtime = new RingRuntime(
                 new SetClock(),
@@ -225,6 +215,20 @@ public final class TestRing implements AutoCloseable {
         group = (SoloRaftGroup) ring.group();
     }
 
+    static RingSettings settings(RingIdentity identity, AutoCreation autoCreation, DelayLevels delayLevels) {
+        return new RingSettings(
+                identity,
+                autoCreation,
+                delayLevels,
+                new SendLimits(MAX_BODY_BYTES, 1_000, MAX_DELAY_MS),
+                new PullLimits(64, 16 << 10, 64, 25_000, new PullLimits.Answer(32, 16 << 10), 1L << 30),
+                new OffsetCommits.Bounds(100, 4),
+                new WaitingRequests.Bounds(2, 4),
+                TransactionSettings.everyMs(30_000),
+                new RetentionSettings(72, Set.of(4), Long.MAX_VALUE, new RetentionSettings.DiskRatios(75, 85, 90)),
+                List.of());
+    }
+
     /** Closes the ring and opens it with other delay levels. Its state is made anew from the log. */
     public TestRing restarted(String delayLevels) {
         close();
@@ -235,7 +239,7 @@ public final class TestRing implements AutoCloseable {
         return group;
     }
 
-    private static CommitLog openLog(MemoryDisk files) {
+    static CommitLog openLog(MemoryDisk files) {
         CommitLogOptions options =
                 CommitLogOptions.defaults().withSegmentBytes(SEGMENT_BYTES).withPreallocateBytes(1 << 16);
         try {
