@@ -23,5 +23,17 @@ public enum Family {
     /** The latest sends to topics that store each send once. */
     SENT,
     /** Producers that number their messages, and what became of those that they may send again. */
-    PRODUCERS
+    PRODUCERS,
+    /** The keys of compacted topics, which are looked up one by one. */
+    ROW_KEYS,
+    /** The last message of each of these keys; with large values, which lie apart from the keys. */
+    ROWS;
+
+    /**
+     * Whether a store has no trace of it until its first write. A release cannot open a store with a family that it does not
+     * know, so this holds for all that came with a later feature level.
+     */
+    public boolean isMadeOnUse() {
+        return compareTo(PRODUCERS) > 0;
+    }
 }

@@ -1,10 +1,14 @@
 package io.ringmq.store.state;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The contents of a {@link StateStore} at one moment, whatever is written afterwards. It keeps disk space from being
  * reclaimed, so it should not live for days. Thread-safe.
  */
 public interface FrozenState extends AutoCloseable {
+    /** The value of a key, or null. Throws as {@link #scan}. */
+    byte @Nullable [] get(Family family, byte[] key);
 
     /**
      * Visits the entries of a range, ascending, until the visitor has enough.

@@ -1,14 +1,22 @@
 package io.ringmq.store.state;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -16,9 +24,13 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
+import org.rocksdb.Filter;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -55,65 +67,108 @@ final class RocksInstance implements AutoCloseable {
     /** The first level of an index, and a file of it. */
     private static final long INDEX_LEVEL_BYTES = 8 << 20;
 
+    /** Of a Bloom filter for each key: one in a hundred lookups of a key that is absent reads a block. */
+    private static final int BLOOM_BITS = 10;
+
     /** Stores of this process that are open. */
     private static final AtomicInteger OPEN = new AtomicInteger();
 
     private final RocksDB db;
+    /** The default family first. */
     private final List<ColumnFamilyHandle> handles;
-    private final Map<Family, ColumnFamilyHandle> byFamily = new EnumMap<>(Family.class);
+
+    private final Map<Family, ColumnFamilyHandle> byFamily = new ConcurrentHashMap<>();
+    private final Function<Family, ColumnFamilyDescriptor> descriptors;
     /** In the order of their making; closed backwards, after the database. */
     private final List<AutoCloseable> natives;
 
-    private boolean clearing;
+    private final Set<Family> clearing = EnumSet.noneOf(Family.class);
 
-    private RocksInstance(RocksDB db, List<ColumnFamilyHandle> handles, List<AutoCloseable> natives) {
+    private RocksInstance(
+            RocksDB db,
+            List<Family> opened,
+            List<ColumnFamilyHandle> handles,
+            Function<Family, ColumnFamilyDescriptor> descriptors,
+            List<AutoCloseable> natives) {
         this.db = db;
-        this.handles = handles;
+        this.handles = new CopyOnWriteArrayList<>(handles);
         // In the order of opening, behind the default family.
         Iterator<ColumnFamilyHandle> next = handles.listIterator(1);
-        for (Family family : Family.values()) {
-            byFamily.put(family, next.next());
-        }
+        opened.forEach(family -> byFamily.put(family, next.next()));
+        this.descriptors = descriptors;
         this.natives = natives;
     }
 
     static RocksInstance open(Path directory, RocksOptions options, FlushGuard guard) {
         Cache cache = new LRUCache(options.blockCacheBytes());
-        ColumnFamilyOptions familyOptions = familyOptions(options, cache);
-        ColumnFamilyOptions valuesApart = valuesApart(familyOptions(options, cache));
-        ColumnFamilyOptions index = index(familyOptions(options, cache));
+        Filter bloom = new BloomFilter(BLOOM_BITS);
+        ColumnFamilyOptions ordinary = familyOptions(options, table(cache));
+        ColumnFamilyOptions timers = timers(valuesApart(familyOptions(options, table(cache))));
+        ColumnFamilyOptions index = index(familyOptions(options, table(cache)));
+        ColumnFamilyOptions rowKeys =
+                familyOptions(options, inParts(cache).setFilterPolicy(bloom).setPartitionFilters(true));
+        ColumnFamilyOptions rows = index(valuesApart(familyOptions(options, inParts(cache))));
         DBOptions dbOptions = dbOptions(options, guard);
-        List<AutoCloseable> natives = List.of(guard, cache, familyOptions, valuesApart, index, dbOptions);
-        List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        // RocksDB insists on a family of this name; it stays empty.
-        families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
-        for (Family family : Family.values()) {
-            byte[] name = family.name().getBytes(StandardCharsets.US_ASCII);
-            families.add(new ColumnFamilyDescriptor(
-                    name,
-                    switch (family) {
-                        case TIMERS -> valuesApart;
-                        case QUEUE_INDEX, KEY_INDEX -> index;
-                        default -> familyOptions;
-                    }));
-        }
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        List<AutoCloseable> natives = List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, dbOptions);
+        Function<Family, ColumnFamilyDescriptor> descriptors = family -> new ColumnFamilyDescriptor(
+                nameOf(family),
+                switch (family) {
+                    case TIMERS -> timers;
+                    case QUEUE_INDEX, KEY_INDEX -> index;
+                    case ROW_KEYS -> rowKeys;
+                    case ROWS -> rows;
+                    default -> ordinary;
+                });
         try {
+            List<Family> opened = familiesIn(directory);
+            List<ColumnFamilyDescriptor> families = new ArrayList<>();
+            // RocksDB insists on a family of this name; it stays empty.
+            families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, ordinary));
+            opened.forEach(family -> families.add(descriptors.apply(family)));
+            List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(dbOptions, directory.toString(), families, handles);
             // RocksDB has one thread for the flushes of a whole process, and each waits until its log is forced.
             Env.getDefault().incBackgroundThreadsIfNeeded(OPEN.incrementAndGet(), Priority.HIGH);
-            return new RocksInstance(db, List.copyOf(handles), natives);
+            return new RocksInstance(db, opened, handles, descriptors, natives);
         } catch (RocksDBException e) {
             closeAll(natives);
             throw new DamageMark(directory).explain("cannot open the state in " + directory, e);
         }
     }
 
-    private static ColumnFamilyOptions familyOptions(RocksOptions options, Cache cache) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
+    private static byte[] nameOf(Family family) {
+        return family.name().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The families that every store has, and those that this one has made. */
+    private static List<Family> familiesIn(Path directory) throws RocksDBException {
+        try (Options options = new Options()) {
+            List<byte[]> made = Files.exists(directory.resolve("CURRENT"))
+                    ? RocksDB.listColumnFamilies(options, directory.toString())
+                    : List.of();
+            return Stream.of(Family.values())
+                    .filter(family -> !family.isMadeOnUse()
+                            || made.stream().anyMatch(name -> Arrays.equals(name, nameOf(family))))
+                    .toList();
+        }
+    }
+
+    private static BlockBasedTableConfig table(Cache cache) {
+        return new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
+    }
+
+    /** Index and filter of a file in small blocks: a lookup among more keys than the cache knows reads one, not megabytes. */
+    private static BlockBasedTableConfig inParts(Cache cache) {
+        return table(cache)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPinL0FilterAndIndexBlocksInCache(false)
+                .setPinTopLevelIndexAndFilter(true);
+    }
+
+    private static ColumnFamilyOptions familyOptions(RocksOptions options, BlockBasedTableConfig table) {
         // The bound on all families together decides when to flush, not the one of a single family.
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
@@ -131,12 +186,15 @@ final class RocksInstance implements AutoCloseable {
                 .setTargetFileSizeMultiplier(2);
     }
 
-    /** Compactions move keys only: whole messages would be written over and over before they are due. */
-    private static ColumnFamilyOptions valuesApart(ColumnFamilyOptions options) {
+    private static ColumnFamilyOptions timers(ColumnFamilyOptions options) {
         return options.setLevel0FileNumCompactionTrigger(FEWEST_TABLES_COMPACTED)
                 .setLevel0SlowdownWritesTrigger(TABLES_SLOWING_WRITES)
-                .setLevel0StopWritesTrigger(TABLES_STOPPING_WRITES)
-                .setEnableBlobFiles(true)
+                .setLevel0StopWritesTrigger(TABLES_STOPPING_WRITES);
+    }
+
+    /** Compactions move keys only: whole messages would be written over and over. */
+    private static ColumnFamilyOptions valuesApart(ColumnFamilyOptions options) {
+        return options.setEnableBlobFiles(true)
                 .setMinBlobSize(MIN_BLOB_BYTES)
                 .setBlobFileSize(BLOB_FILE_BYTES)
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -166,22 +224,56 @@ final class RocksInstance implements AutoCloseable {
      * old values they come across, garbage near them or not.
      */
     synchronized void clearGarbage() throws RocksDBException {
-        ColumnFamilyHandle family = handle(Family.TIMERS);
+        clearGarbage(Family.TIMERS);
+        if (has(Family.ROWS)) {
+            clearGarbage(Family.ROWS);
+        }
+    }
+
+    private void clearGarbage(Family ofValues) throws RocksDBException {
+        ColumnFamilyHandle family = handle(ofValues);
         long bytes = db.getLongProperty(family, "rocksdb.live-blob-file-size");
         long garbageBytes = db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
-        boolean wanted = garbageBytes > bytes * (clearing ? LITTLE_GARBAGE : MUCH_GARBAGE);
-        if (wanted != clearing) {
+        boolean wanted = garbageBytes > bytes * (clearing.contains(ofValues) ? LITTLE_GARBAGE : MUCH_GARBAGE);
+        if (wanted ? clearing.add(ofValues) : clearing.remove(ofValues)) {
             db.setOptions(
                     family,
                     MutableColumnFamilyOptions.builder()
                             .setEnableBlobGarbageCollection(wanted)
                             .build());
-            clearing = wanted;
         }
     }
 
     RocksDB db() {
         return db;
+    }
+
+    /** Whether a family is there; one that is {@linkplain Family#isMadeOnUse made on use} is empty until then. */
+    boolean has(Family family) {
+        return byFamily.containsKey(family);
+    }
+
+    /** The handle of a family that is about to be written to. */
+    ColumnFamilyHandle made(Family family) throws RocksDBException {
+        ColumnFamilyHandle handle = byFamily.get(family);
+        return handle == null ? make(family) : handle;
+    }
+
+    private synchronized ColumnFamilyHandle make(Family family) throws RocksDBException {
+        if (!has(family)) {
+            ColumnFamilyHandle handle = db.createColumnFamily(descriptors.apply(family));
+            handles.add(handle);
+            byFamily.put(family, handle);
+        }
+        return handle(family);
+    }
+
+    /**
+     * Flushes all families together. None is made meanwhile: it would be left out, and the applied index on disk could get ahead
+     * of it.
+     */
+    synchronized void flush(FlushOptions options) throws RocksDBException {
+        db.flush(options, List.copyOf(handles));
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -190,10 +282,6 @@ final class RocksInstance implements AutoCloseable {
             throw new IllegalStateException("the store was opened without the family " + family);
         }
         return handle;
-    }
-
-    List<ColumnFamilyHandle> handles() {
-        return handles;
     }
 
     @Override

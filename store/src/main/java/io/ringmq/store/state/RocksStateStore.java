@@ -83,12 +83,15 @@ public final class RocksStateStore implements StateStore {
 
     @Override
     public byte @Nullable [] get(Family family, byte[] key) {
-        return call("read", () -> rocks.db().get(rocks.handle(family), key));
+        return call("read", () -> rocks.has(family) ? rocks.db().get(rocks.handle(family), key) : null);
     }
 
     @Override
     public @Nullable StateEntry floor(Family family, byte[] key, int prefixBytes) {
         return call("read", () -> {
+            if (!rocks.has(family)) {
+                return null;
+            }
             try (RocksIterator iterator = rocks.db().newIterator(rocks.handle(family))) {
                 iterator.seekForPrev(key);
                 if (!iterator.isValid()) {
@@ -116,6 +119,9 @@ public final class RocksStateStore implements StateStore {
     private @Nullable Void scan(
             Family family, KeyRange range, ReadOptions options, Direction direction, Visitor visitor)
             throws RocksDBException {
+        if (!rocks.has(family)) {
+            return null;
+        }
         boolean ascending = direction == Direction.ASCENDING;
         // RocksDB must know the bounds: it would pass every deleted key behind them in search of one that is left.
         try (Slice from = slice(range.from());
@@ -148,6 +154,9 @@ public final class RocksStateStore implements StateStore {
     @Override
     public void scanFromFloor(Family family, byte[] key, int prefixBytes, Visitor visitor) {
         call("scan", () -> {
+            if (!rocks.has(family)) {
+                return null;
+            }
             try (RocksIterator iterator = rocks.db().newIterator(rocks.handle(family))) {
                 iterator.seekForPrev(key);
                 if (!iterator.isValid() || !sharesPrefix(iterator.key(), key, prefixBytes)) {
@@ -205,7 +214,7 @@ public final class RocksStateStore implements StateStore {
     public void flush() {
         guard.forceLog();
         call("flush", () -> {
-            rocks.db().flush(flushOptions, rocks.handles());
+            rocks.flush(flushOptions);
             rocks.clearGarbage();
             return null;
         });
@@ -272,12 +281,26 @@ public final class RocksStateStore implements StateStore {
             this.snapshot = snapshot;
         }
 
+        @Override
+        public synchronized byte @Nullable [] get(Family family, byte[] key) {
+            requireHeld();
+            return call("read", () -> {
+                try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
+                    return rocks.has(family) ? rocks.db().get(rocks.handle(family), options, key) : null;
+                }
+            });
+        }
+
+        private void requireHeld() {
+            if (released) {
+                throw new StateStoreException("cannot read a frozen state that was closed");
+            }
+        }
+
         // Not released under a running scan: both hold the monitor.
         @Override
         public synchronized void scan(Family family, KeyRange range, Visitor visitor) {
-            if (released) {
-                throw new StateStoreException("cannot scan a frozen state that was closed");
-            }
+            requireHeld();
             if (range.isEmpty()) {
                 return;
             }
@@ -310,12 +333,12 @@ public final class RocksStateStore implements StateStore {
 
         @Override
         public void put(Family family, byte[] key, byte[] value) {
-            add(() -> batch.put(rocks.handle(family), key, value));
+            add(() -> batch.put(rocks.made(family), key, value));
         }
 
         @Override
         public void delete(Family family, byte[] key) {
-            add(() -> batch.delete(rocks.handle(family), key));
+            add(() -> batch.delete(rocks.made(family), key));
         }
 
         @Override
@@ -325,7 +348,7 @@ public final class RocksStateStore implements StateStore {
                 throw new IllegalStateException("only a range with an upper bound can be deleted, not " + range);
             }
             if (!range.isEmpty()) {
-                add(() -> batch.deleteRange(rocks.handle(family), range.from(), to));
+                add(() -> batch.deleteRange(rocks.made(family), range.from(), to));
             }
         }
 

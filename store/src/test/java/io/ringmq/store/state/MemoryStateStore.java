@@ -161,6 +161,15 @@ public final class MemoryStateStore implements StateStore {
             private boolean closed;
 
             @Override
+            public synchronized byte @Nullable [] get(Family family, byte[] key) {
+                if (closed) {
+                    throw new StateStoreException("the frozen state is closed");
+                }
+                byte[] value = frozen.of(family).get(key);
+                return value == null ? null : value.clone();
+            }
+
+            @Override
             public synchronized void scan(Family family, KeyRange range, Visitor visitor) {
                 if (closed) {
                     throw new StateStoreException("the frozen state is closed");
