@@ -17,6 +17,7 @@ import io.ringmq.broker.registration.ToldCandidacy;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.step.StepOperation;
 import io.ringmq.broker.timer.TimerFeature;
 import io.ringmq.broker.topic.TopicTable;
 import io.ringmq.broker.verify.Verification;
@@ -255,6 +256,11 @@ public final class Ring implements AutoCloseable {
 
     public Readiness readiness() {
         return readiness;
+    }
+
+    /** Steps on the leader, without a check of rights. */
+    public StepOperation steps() {
+        return features.steps();
     }
 
     public Budgets budgets() {

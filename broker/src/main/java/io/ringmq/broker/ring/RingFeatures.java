@@ -43,6 +43,11 @@ import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendMemory;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.step.StepOperation;
+import io.ringmq.broker.step.StepResults;
+import io.ringmq.broker.table.RowBudget;
+import io.ringmq.broker.table.RowMessages;
+import io.ringmq.broker.table.RowUpkeep;
 import io.ringmq.broker.timer.TimerFeature;
 import io.ringmq.broker.topic.CatalogAudit;
 import io.ringmq.broker.topic.CatalogPrices;
@@ -92,6 +97,7 @@ final class RingFeatures {
     private final TransactionFeature transactions;
     private final @Nullable RingGate gate;
     private final TopicRights rights;
+    private final StepOperation steps;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToTell;
 
@@ -140,7 +146,12 @@ final class RingFeatures {
         all = new ArrayList<>();
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcRelayFeature()));
-        addMessaging();
+        ReplyFeature replies = new ReplyFeature(
+                identity, settings.send(), view, membership, MemberAddresses.of(group, identity.ringName()), runtime);
+        RowBudget rowBudget = new RowBudget(budgets(), parts.rows());
+        SendFeature sends = makeSends(replies, rowBudget);
+        steps = makeSteps(sends, rowBudget);
+        addMessaging(replies, sends);
         addTools(routes, verification, admin);
     }
 
@@ -198,10 +209,42 @@ final class RingFeatures {
                 runtime);
     }
 
-    private void addMessaging() {
+    private SendFeature makeSends(ReplyFeature replies, RowBudget rows) {
+        return new SendFeature(
+                identity,
+                settings.send(),
+                group.log().segmentBytes(),
+                proposals,
+                view,
+                parts.locks(),
+                topics,
+                stored,
+                timers.later(),
+                new SendMemory(view, parts.sent(), parts.producers(), proposals.budgets()),
+                rows,
+                transactions::half,
+                replies::noticing,
+                traffic,
+                rights,
+                relay,
+                runtime);
+    }
+
+    /** Adds the upkeep of rows, and returns the way to write them. */
+    private StepOperation makeSteps(SendFeature sends, RowBudget budget) {
+        RowMessages messages = new RowMessages(records, runtime.uniqueIds());
+        all.add(new RowUpkeep(proposals, view, parts.rows(), messages, runtime));
+        return new StepOperation(
+                proposals,
+                parts.shared(),
+                topics,
+                sends,
+                new StepOperation.Writing(messages, budget),
+                new StepResults(identity.address(), traffic));
+    }
+
+    private void addMessaging(ReplyFeature replies, SendFeature sends) {
         String name = identity.ringName();
-        ReplyFeature replies =
-                new ReplyFeature(identity, settings.send(), view, membership, MemberAddresses.of(group, name), runtime);
         PullFeature pulls = new PullFeature(
                 group,
                 proposals,
@@ -218,23 +261,7 @@ final class RingFeatures {
                 runtime);
         all.add(replies);
         all.add(pulls);
-        all.add(new SendFeature(
-                identity,
-                settings.send(),
-                group.log().segmentBytes(),
-                proposals,
-                view,
-                parts.locks(),
-                topics,
-                stored,
-                timers.later(),
-                new SendMemory(view, parts.sent(), parts.producers(), proposals.budgets()),
-                transactions::half,
-                replies::noticing,
-                traffic,
-                rights,
-                relay,
-                runtime));
+        all.add(sends);
         all.add(new PopFeature(
                 name,
                 group,
@@ -347,6 +374,11 @@ final class RingFeatures {
     @Nullable
     ClusterNodes replicasToTell() {
         return replicasToTell;
+    }
+
+    /** Steps on the leader. */
+    StepOperation steps() {
+        return steps;
     }
 
     TimerFeature timers() {

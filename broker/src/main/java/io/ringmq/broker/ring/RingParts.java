@@ -9,6 +9,8 @@ import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.RingState;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StatePart;
+import io.ringmq.broker.step.Steps;
+import io.ringmq.broker.table.Rows;
 import io.ringmq.broker.timer.Timers;
 import io.ringmq.broker.transaction.Transactions;
 import io.ringmq.broker.verify.VerifyMarks;
@@ -30,7 +32,8 @@ public record RingParts(
         VerifyMarks marks,
         Users users,
         SentMessages sent,
-        Producers producers) {
+        Producers producers,
+        Rows rows) {
 
     /**
      * Loads the state as of {@link StateStore#appliedIndex()}.
@@ -47,7 +50,10 @@ public record RingParts(
         Users users = Users.load(store);
         SentMessages sent = SentMessages.load(store, shared);
         Producers producers = Producers.load(store);
-        List<StatePart> features = List.of(sent, producers, pops, timers, transactions, locks, marks, users);
+        Rows rows = Rows.load(store, shared);
+        Steps steps = new Steps(shared, rows, producers, pops);
+        List<StatePart> features =
+                List.of(sent, producers, pops, timers, transactions, locks, marks, users, rows, steps);
         return new RingParts(
                 new RingState(store, shared, features, listener),
                 shared,
@@ -58,6 +64,7 @@ public record RingParts(
                 marks,
                 users,
                 sent,
-                producers);
+                producers,
+                rows);
     }
 }

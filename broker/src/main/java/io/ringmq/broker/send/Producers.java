@@ -216,7 +216,7 @@ public final class Producers implements StatePart {
     }
 
     /** What became of a send before; else its messages are to be applied, the first one right after this. */
-    ApplyResult begin(StateBatch batch, SendCommand.Sequenced send) {
+    public ApplyResult begin(StateBatch batch, SendCommand.Sequenced send) {
         ProducerSession session = sessions.get(send.producer());
         if (session == null) {
             return new Rejected(
@@ -271,7 +271,7 @@ public final class Producers implements StatePart {
     }
 
     /** Takes note of a send by its first message. */
-    void stored(StateBatch batch, SendCommand.Sequenced send, AppendedMessage message) {
+    public void stored(StateBatch batch, SendCommand.Sequenced send, AppendedMessage message) {
         ProducerSession session = sessions.get(send.producer());
         if (session == null) {
             throw new IllegalStateException(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A message that a consumer sends back has the unique id of its original and is no repetition of it, so retry and
  * dead-letter topics take everything. Half messages are known by their transactions.
  */
-final class RepeatedSends {
+public final class RepeatedSends {
     /** Beyond this nobody's client makes ids; a message with a longer one is stored as often as it is sent. */
     private static final int MAX_ID_CHARS = 255;
 
@@ -118,11 +118,13 @@ final class RepeatedSends {
     }
 
     /** The refusal of a send whose numbers were rejected. */
-    static RefusedException refusal(Rejected rejected) {
+    public static RefusedException refusal(Rejected rejected) {
         Reason reason = switch (rejected.reason()) {
             case UNKNOWN_PRODUCER -> Reason.UNKNOWN_PRODUCER;
             case SETTLED -> Reason.GIVEN_UP;
             case TOO_MANY_UNSETTLED -> Reason.BUSY;
+            case UNKNOWN_TOPIC -> Reason.UNKNOWN_TOPIC;
+            case ILLEGAL_KEY -> Reason.ILLEGAL_MESSAGE;
             default -> Reason.INVALID;
         };
         return new RefusedException(reason, rejected.detail());

@@ -13,6 +13,7 @@ import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.table.RowBudget;
 import io.ringmq.broker.timer.LaterMessages;
 import io.ringmq.broker.topic.TopicSource;
 import io.ringmq.broker.traffic.Traffic;
@@ -56,6 +57,7 @@ public final class SendFeature implements Feature {
             StoredMessages stored,
             LaterMessages later,
             SendMemory memory,
+            RowBudget rows,
             BiFunction<Call, WireMessage, ProposedRecord> half,
             UnaryOperator<RequestHandler> noticing,
             Traffic traffic,
@@ -73,7 +75,7 @@ public final class SendFeature implements Feature {
                 proposals,
                 new SendRouting(topics, locks, runtime.random()),
                 incoming,
-                new SendRecords(later, half, repeated, memory, new PendingKeys(proposals.budgets())),
+                new SendRecords(later, half, repeated, memory, new PendingKeys(proposals.budgets()), rows),
                 new SendResults(identity.ringName(), later.records().storeHost(), repeated, traffic));
         backs = new SendBacks(proposals, topics, stored, later, runtime.random(), rights);
         deadLetters = new DeadLetterWire(new DeadLetters(proposals, view, topics, stored, later.records()), view);
@@ -88,6 +90,15 @@ public final class SendFeature implements Feature {
     /** A send, on any node. Never blocks. */
     public Operation<Send, Sent> send() {
         return relay.sending(sends, new SendWire());
+    }
+
+    /**
+     * Checks a single message as a send is checked, on the leader, for a proposal of the caller's. Never blocks.
+     *
+     * @throws io.ringmq.broker.feature.RefusedException also if it would have to wait, or its topic to be created
+     */
+    public PreparedMessage prepare(Call call, Send send) {
+        return sends.prepare(call, send);
     }
 
     /** A message sent back, on any node. Reads the log, so it belongs on a worker. */

@@ -1,6 +1,7 @@
 package io.ringmq.broker.send;
 
 import io.ringmq.broker.feature.Call;
+import io.ringmq.broker.table.RowBudget;
 import io.ringmq.broker.timer.LaterMessages;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.store.record.ProposedRecord;
@@ -16,6 +17,7 @@ final class SendRecords {
     private final RepeatedSends repeated;
     private final SendMemory memory;
     private final PendingKeys keys;
+    private final RowBudget rows;
 
     /** @param half makes the record of a message that stays hidden until its producer commits it */
     SendRecords(
@@ -23,12 +25,14 @@ final class SendRecords {
             BiFunction<Call, WireMessage, ProposedRecord> half,
             RepeatedSends repeated,
             SendMemory memory,
-            PendingKeys keys) {
+            PendingKeys keys,
+            RowBudget rows) {
         this.later = later;
         this.half = half;
         this.repeated = repeated;
         this.memory = memory;
         this.keys = keys;
+        this.rows = rows;
     }
 
     /** A new list with the records that prepare a destination; mostly empty. */
@@ -52,6 +56,25 @@ final class SendRecords {
             made.add(record(call, message));
         }
         records.addAll(repeated.guarded(sequence, destination, messages, made));
+        price(call, destination, messages, records);
+    }
+
+    /** The record of a message that is not guarded against repetitions. */
+    ProposedRecord unguarded(Call call, Destination destination, IncomingMessage message) {
+        List<ProposedRecord> records = new ArrayList<>(List.of(record(call, message)));
+        price(call, destination, List.of(message), records);
+        return records.get(0);
+    }
+
+    /** @param records end with one for each message */
+    private void price(
+            Call call, Destination destination, List<IncomingMessage> messages, List<ProposedRecord> records) {
+        if (destination.topic().config().compacted()) {
+            int first = records.size() - messages.size();
+            for (int i = 0; i < messages.size(); i++) {
+                records.set(first + i, rows.priced(call, messages.get(i).message(), records.get(first + i)));
+            }
+        }
         keys.price(call, messages, records);
     }
 

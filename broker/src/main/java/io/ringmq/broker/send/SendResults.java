@@ -82,7 +82,8 @@ final class SendResults {
             return message;
         }
         if (result instanceof ApplyResult.Rejected rejected) {
-            throw new RefusedException(Reason.UNKNOWN_TOPIC, rejected.detail());
+            boolean ofKey = rejected.reason() == ApplyResult.Reason.ILLEGAL_KEY;
+            throw new RefusedException(ofKey ? Reason.ILLEGAL_MESSAGE : Reason.UNKNOWN_TOPIC, rejected.detail());
         }
         throw new IllegalStateException("a message was applied with the result " + result);
     }

@@ -5,6 +5,10 @@ import io.ringmq.broker.feature.Operation;
 import io.ringmq.broker.feature.Outcome;
 import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.feature.Refusal;
+import io.ringmq.broker.feature.Refusal.Reason;
+import io.ringmq.broker.feature.RefusedException;
+import io.ringmq.broker.message.MessageRecords;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
 
@@ -39,13 +43,47 @@ final class Sends implements Operation<Send, Sent> {
             outcome.refused(noRoom);
             return;
         }
-        Destination asked = routing.destination(call, send);
-        PriorityRouting.Routed routed = PriorityRouting.route(asked, incoming.of(call, send, asked));
+        PriorityRouting.Routed routed = route(call, send, routing.destination(call, send));
         Destination destination = routed.destination();
         List<IncomingMessage> messages = routed.messages();
         List<ProposedRecord> proposed = records.before(destination);
         int first = proposed.size();
         records.add(proposed, call, send.sequence(), destination, messages);
         proposals.propose(call, proposed, outcome.from(results.expecting(send, destination, messages, first)));
+    }
+
+    private PriorityRouting.Routed route(Call call, Send send, Destination asked) {
+        List<IncomingMessage> messages = incoming.of(call, send, asked);
+        return asked.topic().config().compacted()
+                ? KeyRouting.route(asked, messages)
+                : PriorityRouting.route(asked, messages);
+    }
+
+    /** See {@link SendFeature#prepare}. */
+    PreparedMessage prepare(Call call, Send send) {
+        if (send.batch() != null || send.sequence() != null || TopicNames.isRetry(send.topic())) {
+            throw new RefusedException(
+                    Reason.INVALID, "a message of a step is no batch and no retry, and has no number of its own");
+        }
+        Destination asked = routing.destination(call, send);
+        if (!asked.topic().creations().isEmpty()) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_TOPIC,
+                    "topic " + send.topic() + " does not exist in this ring, and a step creates none; create it first");
+        }
+        PriorityRouting.Routed routed = route(call, send, asked);
+        IncomingMessage message = routed.messages().get(0);
+        if (message.isHalf()
+                || message.dueMs() != null
+                || MessageRecords.delayLevel(message.message().properties()) > 0) {
+            throw new RefusedException(
+                    Reason.ILLEGAL_MESSAGE,
+                    "a message of a step is delivered with it; send one with a delay or a transaction on its own");
+        }
+        return new PreparedMessage(
+                records.unguarded(call, routed.destination(), message),
+                send.topic(),
+                routed.destination().queueId(),
+                message.uniqueId());
     }
 }

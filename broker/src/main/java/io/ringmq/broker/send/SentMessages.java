@@ -145,7 +145,7 @@ public final class SentMessages implements StatePart {
             return new Applied(true);
         }
         return record.type() == RecordType.MESSAGE_ONCE
-                ? append(record.payload(), record.payloadOffset())
+                ? append(batch, record.payload(), record.payloadOffset())
                 : begin(record, SendCommand.Once.decode(record.payload()));
     }
 
@@ -162,7 +162,7 @@ public final class SentMessages implements StatePart {
     }
 
     /** A message that is all of a send, which is known by topic and unique id, of the time at which the leader stored it. */
-    private ApplyResult append(ByteBuffer payload, long physicalOffset) {
+    private ApplyResult append(StateBatch batch, ByteBuffer payload, long physicalOffset) {
         MessageFields message = MessageFields.read(payload);
         if (message == null) {
             return new Rejected(Reason.MALFORMED_MESSAGE, "the message is not in the wire layout");
@@ -173,7 +173,7 @@ public final class SentMessages implements StatePart {
         if (before != null) {
             return before;
         }
-        ApplyResult result = shared.append(topic, message, payload, physicalOffset);
+        ApplyResult result = shared.append(batch, topic, message, payload, physicalOffset);
         if (topic != null && id != null && result instanceof AppendedMessage appended) {
             SendCommand.Once send =
                     new SendCommand.Once(message.topic(), message.queueId(), message.storeTimestampMs(), id, 1);

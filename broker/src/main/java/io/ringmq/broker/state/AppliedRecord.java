@@ -44,7 +44,7 @@ public final class AppliedRecord {
     }
 
     /** A reader that stands at this record, to look at those behind it. */
-    RecordReader lookAhead() {
+    public RecordReader lookAhead() {
         return records.copy();
     }
 

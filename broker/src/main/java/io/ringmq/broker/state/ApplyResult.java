@@ -87,6 +87,8 @@ public interface ApplyResult {
         UNKNOWN_QUEUE,
         /** The message is not in the wire layout. */
         MALFORMED_MESSAGE,
+        /** The topic is compacted, and the message has no key that it could keep. */
+        ILLEGAL_KEY,
         /** It is a matter of a term that is over. */
         STALE_TERM,
         /** A pop came after another one that the leader had not seen, or whose messages are in flight in order. */

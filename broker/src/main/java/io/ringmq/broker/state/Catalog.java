@@ -83,8 +83,11 @@ final class Catalog implements CatalogView {
     }
 
     private Topic decodeTopic(byte[] value) {
-        return PayloadReader.readVersioned(
-                "stored topic", ByteBuffer.wrap(value), in -> new Topic(in.getInt(), Records.readTopic(in), growth));
+        return PayloadReader.readVersioned("stored topic", ByteBuffer.wrap(value), in -> {
+            int id = in.getInt();
+            TopicConfig config = Records.readTopic(in);
+            return new Topic(id, in.hasMore() ? config.withCompacted(in.getBoolean()) : config, growth);
+        });
     }
 
     private static GroupConfig decodeGroup(byte[] value) {
@@ -92,8 +95,9 @@ final class Catalog implements CatalogView {
     }
 
     /** Returns whether it changed anything. */
-    boolean putTopic(StateBatch batch, TopicConfig config, boolean onlyIfAbsent) {
-        Topic known = topics.get(config.name());
+    boolean putTopic(StateBatch batch, TopicConfig wanted, boolean onlyIfAbsent) {
+        Topic known = topics.get(wanted.name());
+        TopicConfig config = known == null ? wanted : wanted.changing(known.config());
         if (known != null && (onlyIfAbsent || known.config().equals(config))) {
             return false;
         }
@@ -108,6 +112,9 @@ final class Catalog implements CatalogView {
         }
         PayloadWriter out = Records.start().putInt(topic.id());
         Records.writeTopic(out, config);
+        if (config.compacted()) {
+            out.putBoolean(true);
+        }
         batch.put(Family.TOPICS, StateKeys.name(config.name()), out.toBytes());
         changed(batch, config.name());
         return true;

@@ -3,10 +3,12 @@ package io.ringmq.broker.state;
 import io.ringmq.broker.state.ApplyResult.Applied;
 import io.ringmq.store.record.MalformedRecordException;
 import io.ringmq.store.state.Family;
+import io.ringmq.store.state.FrozenState;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which records and rules of {@code apply} a ring uses. Replicas of different releases stay equal because each of them does only
@@ -56,7 +58,15 @@ public final class FeatureLevel implements StatePart {
 
     /** The level of a state, which this release may not support. */
     public static int storedIn(StateStore store) {
-        byte[] stored = store.get(Family.META, KEY);
+        return of(store.get(Family.META, KEY));
+    }
+
+    /** The level at the moment of a frozen state. */
+    public static int storedIn(FrozenState state) {
+        return of(state.get(Family.META, KEY));
+    }
+
+    private static int of(byte @Nullable [] stored) {
         return stored == null ? FIRST : Math.toIntExact(StateKeys.toLong(stored));
     }
 

@@ -58,9 +58,7 @@ public final class IndexedProperties {
         if (tags == ABSENT) {
             return 0;
         }
-        byte[] tag = new byte[tagsEnd - tags];
-        message.get(tags, tag);
-        return new String(tag, StandardCharsets.UTF_8).hashCode();
+        return text(tags, tagsEnd).hashCode();
     }
 
     /**
@@ -84,6 +82,22 @@ public final class IndexedProperties {
         if (from < to) {
             visitor.accept(KeyHash.of(seed, message, from, to));
         }
+    }
+
+    /** All of KEYS; empty if it is absent. */
+    public String wholeKeys() {
+        return keys == ABSENT ? "" : text(keys, keysEnd);
+    }
+
+    /** All properties. */
+    public String text() {
+        return text(message.position(), message.limit());
+    }
+
+    private String text(int from, int to) {
+        byte[] bytes = new byte[to - from];
+        message.get(from, bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** The unique id, null if there is none. */

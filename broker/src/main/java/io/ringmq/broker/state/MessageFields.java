@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** What the state needs to know of a message in the wire layout of the RocketMQ protocol. */
-public record MessageFields(String topic, int queueId, long storeTimestampMs, IndexedProperties properties) {
+public record MessageFields(
+        String topic, int queueId, long storeTimestampMs, int bodyBytes, IndexedProperties properties) {
 
     private static final int MAGIC_POSITION = 4;
     private static final int QUEUE_ID_POSITION = 12;
@@ -65,6 +66,7 @@ public record MessageFields(String topic, int queueId, long storeTimestampMs, In
                 new String(topic, StandardCharsets.UTF_8),
                 message.getInt(QUEUE_ID_POSITION),
                 message.getLong(storeTimePosition),
+                bodyBytes,
                 new IndexedProperties(message));
     }
 

@@ -117,6 +117,21 @@ public final class RecordType {
     /** Raises the level of the ring; see {@link FeatureLevel}. Proposed only when all members support that level. */
     public static final byte FEATURE_LEVEL = 70;
 
+    /** As PUT_TOPIC, and a topic that it creates is compacted. */
+    public static final byte PUT_COMPACTED_TOPIC = 80;
+
+    /** Lets the messages behind it apply only if keys have their versions and groups their offsets; see {@code StepCommand}. */
+    public static final byte STEP = 81;
+
+    /** Lets the tombstone behind it apply only if its key is unchanged; see {@code RowCommand} for all of these. */
+    public static final byte EXPIRE_ROW = 82;
+
+    /** The leader's log has lost the messages of a compacted queue below an offset. */
+    public static final byte MARK_ROWS = 83;
+
+    /** Tombstones have stayed long enough. */
+    public static final byte DROP_TOMBSTONES = 84;
+
     /** Where the message begins in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -137,6 +152,7 @@ public final class RecordType {
             case TIMERS_SWEPT, OPEN_OWNED, SENT_BOUND -> FeatureLevel.SECOND;
             case PUT_SETTINGS, MARK_GROUPS, EXPIRE_GROUP -> FeatureLevel.SECOND;
             case POP_RENEW, POP_REVIVE_ORDERED -> FeatureLevel.SECOND;
+            case PUT_COMPACTED_TOPIC, STEP, EXPIRE_ROW, MARK_ROWS, DROP_TOMBSTONES -> FeatureLevel.THIRD;
             default -> FeatureLevel.LATEST;
         };
     }

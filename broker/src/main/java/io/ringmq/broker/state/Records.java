@@ -15,7 +15,7 @@ import java.util.TreeMap;
  *
  * <pre>
  *  COMMIT_OFFSETS   version 1, count 4, { group text, topic text, queue id 4, offset 8 } * count
- *  PUT_TOPIC        version 1, only-if-absent flag, topic
+ *  PUT_TOPIC        version 1, only-if-absent flag, topic; the same for PUT_COMPACTED_TOPIC
  *  DELETE_TOPIC     version 1, name text
  *  PUT_GROUP        version 1, only-if-absent flag, group
  *  DELETE_GROUP     version 1, name text, remove-offsets flag
@@ -79,7 +79,8 @@ public final class Records {
      * @param onlyIfAbsent leave an existing topic as it is
      */
     public static ProposedRecord putTopic(TopicConfig config, boolean onlyIfAbsent) {
-        return new EncodedRecord(RecordType.PUT_TOPIC, encodePutTopic(config, onlyIfAbsent));
+        byte type = config.compacted() ? RecordType.PUT_COMPACTED_TOPIC : RecordType.PUT_TOPIC;
+        return new EncodedRecord(type, encodePutTopic(config, onlyIfAbsent));
     }
 
     /** Deletes a topic with its queues and all offsets committed in it. */

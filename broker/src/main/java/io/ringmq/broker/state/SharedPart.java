@@ -36,6 +36,7 @@ final class SharedPart implements StatePart {
                 RecordType.RESET_OFFSETS,
                 RecordType.CONDITION,
                 RecordType.PUT_TOPIC,
+                RecordType.PUT_COMPACTED_TOPIC,
                 RecordType.DELETE_TOPIC,
                 RecordType.PUT_GROUP,
                 RecordType.DELETE_GROUP,
@@ -49,11 +50,12 @@ final class SharedPart implements StatePart {
     public ApplyResult apply(StateBatch batch, AppliedRecord record) {
         ByteBuffer payload = record.payload();
         return switch (record.type()) {
-            case RecordType.MESSAGE -> append(payload, record.payloadOffset());
+            case RecordType.MESSAGE -> append(batch, payload, record.payloadOffset());
             case RecordType.COMMIT_OFFSETS -> commitOffsets(batch, Records.decodeCommits(payload));
             case RecordType.RESET_OFFSETS -> resetOffsets(batch, Records.decodeCommits(payload));
             case RecordType.CONDITION -> checkCondition(batch, record, Records.decodeCondition(payload));
-            case RecordType.PUT_TOPIC -> putTopic(batch, Records.decodePutTopic(payload));
+            case RecordType.PUT_TOPIC -> putTopic(batch, Records.decodePutTopic(payload), false);
+            case RecordType.PUT_COMPACTED_TOPIC -> putTopic(batch, Records.decodePutTopic(payload), true);
             case RecordType.DELETE_TOPIC -> deleteTopic(batch, Records.decodeDeleteTopic(payload));
             case RecordType.PUT_GROUP -> putGroup(batch, Records.decodePutGroup(payload));
             case RecordType.DELETE_GROUP -> deleteGroup(batch, Records.decodeDeleteGroup(payload));
@@ -72,11 +74,11 @@ final class SharedPart implements StatePart {
                 : 0;
     }
 
-    private ApplyResult append(ByteBuffer payload, long physicalOffset) {
+    private ApplyResult append(StateBatch batch, ByteBuffer payload, long physicalOffset) {
         MessageFields message = MessageFields.read(payload);
         return message == null
                 ? new Rejected(Reason.MALFORMED_MESSAGE, "the message is not in the wire layout")
-                : shared.append(catalog.find(message.topic()), message, payload, physicalOffset);
+                : shared.append(batch, catalog.find(message.topic()), message, payload, physicalOffset);
     }
 
     private ApplyResult commitOffsets(StateBatch batch, List<OffsetCommit> commits) {
@@ -116,8 +118,8 @@ final class SharedPart implements StatePart {
         return new Applied(true);
     }
 
-    private ApplyResult putTopic(StateBatch batch, Records.PutTopic put) {
-        return new Applied(catalog.putTopic(batch, put.config(), put.onlyIfAbsent()));
+    private ApplyResult putTopic(StateBatch batch, Records.PutTopic put, boolean compacted) {
+        return new Applied(catalog.putTopic(batch, put.config().withCompacted(compacted), put.onlyIfAbsent()));
     }
 
     private ApplyResult deleteTopic(StateBatch batch, String name) {

@@ -47,6 +47,10 @@ public final class SharedState implements RingView {
     private final KeyIndex keys;
     private volatile LongSupplier logStart = () -> 0;
 
+    private Compaction compaction = (batch, topic, message, payload, place) -> {
+        throw new IllegalStateException("no part of the state keeps the rows of compacted topics");
+    };
+
     private SharedState(StateStore store) {
         this.store = store;
         this.level = FeatureLevel.load(store);
@@ -98,6 +102,11 @@ public final class SharedState implements RingView {
         offsets.onReset(listener);
     }
 
+    /** Names the part that keeps the rows of compacted topics, before anything is applied. */
+    public void compactWith(Compaction rows) {
+        compaction = rows;
+    }
+
     /** Names the one who hears of new topics and groups. */
     public void watch(CatalogWatcher watcher) {
         catalog.watch(watcher);
@@ -123,9 +132,15 @@ public final class SharedState implements RingView {
         if (topic == null) {
             return unknownTopic(message.topic());
         }
-        return topic.hasQueue(message.queueId())
+        if (!topic.hasQueue(message.queueId())) {
+            return new Rejected(
+                    Reason.UNKNOWN_QUEUE, "topic " + message.topic() + " has no queue " + message.queueId());
+        }
+        String faulty =
+                topic.compacted() ? Compaction.faultOfKey(message.properties().wholeKeys()) : null;
+        return faulty == null
                 ? null
-                : new Rejected(Reason.UNKNOWN_QUEUE, "topic " + message.topic() + " has no queue " + message.queueId());
+                : new Rejected(Reason.ILLEGAL_KEY, "topic " + message.topic() + " is compacted: " + faulty);
     }
 
     /** What a record comes to whose topic does not exist. */
@@ -134,12 +149,13 @@ public final class SharedState implements RingView {
     }
 
     /**
-     * Gives a message its place in its queue, and has it found by its keys.
+     * Gives a message its place in its queue, and has it found by its keys. In a compacted topic it replaces the row of its key.
      *
      * @param topic of the message, null if it does not exist
      * @param payload the message in the wire layout
      */
-    public ApplyResult append(@Nullable Topic topic, MessageFields message, ByteBuffer payload, long physicalOffset) {
+    public ApplyResult append(
+            StateBatch batch, @Nullable Topic topic, MessageFields message, ByteBuffer payload, long physicalOffset) {
         Rejected refusal = refusal(topic, message);
         if (topic == null || refusal != null) {
             return refusal == null ? unknownTopic(message.topic()) : refusal;
@@ -150,7 +166,11 @@ public final class SharedState implements RingView {
         long queueOffset = queues.append(topic.queue(message.queueId()), indexed);
         message.properties()
                 .forEachKey(topic.keySeed(), hash -> keys.add(hash, physicalOffset, message.storeTimestampMs()));
-        return new AppendedMessage(queueOffset, physicalOffset, sizeBytes);
+        AppendedMessage appended = new AppendedMessage(queueOffset, physicalOffset, sizeBytes);
+        if (topic.compacted()) {
+            compaction.appended(batch, topic, message, payload, appended);
+        }
+        return appended;
     }
 
     /** In the schedule topic the index holds the time of delivery in its place. */

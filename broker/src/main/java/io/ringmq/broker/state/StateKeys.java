@@ -18,7 +18,8 @@ import java.nio.charset.StandardCharsets;
  *               user/ name                                                 see Users
  *               locks                                                      term 8, uptime 8, first uptime of the term 8,
  *                                                                          last epoch 8
- *  TOPICS       name (UTF-8)                                               version 1, topic id 4, topic as in PUT_TOPIC
+ *  TOPICS       name (UTF-8)                                               version 1, topic id 4, topic as in PUT_TOPIC,
+ *                                                                          and 1 in one more byte if it is compacted
  *  GROUPS       name (UTF-8)                                               version 1, group as in PUT_GROUP
  *  OFFSETS      group length 2, group, topic length 2, topic, queue id 4   offset 8, and 1 in one more byte if
  *                                                                          it is a reset that is pending
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
  *  TIMERS       see Timers, as for what is in META of them
  *  SENT         see SentMessages
  *  PRODUCERS    see Producers, as for the last number in META
+ *  ROW_KEYS, ROWS  see RowKeys
  * </pre>
  *
  * Topic ids are never used again, so what is left over of a deleted topic cannot be mistaken for a new one.

@@ -43,7 +43,12 @@ public final class Topic {
         return keySeed;
     }
 
-    TopicConfig config() {
+    /** See {@link TopicConfig#compacted}. */
+    public boolean compacted() {
+        return config.compacted();
+    }
+
+    public TopicConfig config() {
         return config;
     }
 

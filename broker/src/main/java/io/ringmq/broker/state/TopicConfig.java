@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -12,6 +13,8 @@ import java.util.Map;
  * @param sysFlag bits of the protocol; 0 for ordinary topics
  * @param order whether the topic is declared as ordered
  * @param attributes free attributes, without the plus or minus sign of change requests
+ * @param compacted whether it keeps the last message of each key. Set at its creation and for good; the attribute
+ *     {@link #CLEANUP_POLICY} alone does not tell, since topics from before feature level 3 may carry it
  */
 public record TopicConfig(
         String name,
@@ -21,7 +24,8 @@ public record TopicConfig(
         String filterType,
         int sysFlag,
         boolean order,
-        Map<String, String> attributes) {
+        Map<String, String> attributes,
+        boolean compacted) {
 
     public static final int MAX_QUEUES = 1 << 16;
     public static final int PRIORITY = 8;
@@ -38,6 +42,14 @@ public record TopicConfig(
 
     /** Attribute with the kind of messages that a topic is for, such as FIFO or PRIORITY. */
     public static final String MESSAGE_TYPE = "message.type";
+
+    /** Attribute that asks for a compacted topic, with the value {@link #COMPACTION}. */
+    public static final String CLEANUP_POLICY = "cleanup.policy";
+
+    public static final String COMPACTION = "COMPACTION";
+
+    /** Attribute of compacted topics: for how many milliseconds a tombstone stays after it has left the log. */
+    public static final String DELETE_RETENTION_MS = "delete.retention.ms";
 
     private static final int ALL_PERMISSIONS = PRIORITY | READ | WRITE | INHERIT;
 
@@ -56,6 +68,46 @@ public record TopicConfig(
         attributes = Map.copyOf(attributes);
         // One text for all topics.
         filterType = filterType.equals(SINGLE_TAG) ? SINGLE_TAG : filterType;
+    }
+
+    /** A topic that is not compacted. */
+    public TopicConfig(
+            String name,
+            int readQueues,
+            int writeQueues,
+            int permission,
+            String filterType,
+            int sysFlag,
+            boolean order,
+            Map<String, String> attributes) {
+        this(name, readQueues, writeQueues, permission, filterType, sysFlag, order, attributes, false);
+    }
+
+    /** The same topic, compacted or not. */
+    public TopicConfig withCompacted(boolean wanted) {
+        return new TopicConfig(
+                name, readQueues, writeQueues, permission, filterType, sysFlag, order, attributes, wanted);
+    }
+
+    /** This configuration as a change of a topic, without what it cannot change: whether that is compacted, and then its queues. */
+    TopicConfig changing(TopicConfig known) {
+        if (!known.compacted) {
+            return compacted ? withCompacted(false) : this;
+        }
+        Map<String, String> kept = new HashMap<>(attributes);
+        kept.put(CLEANUP_POLICY, COMPACTION);
+        return new TopicConfig(
+                name, known.readQueues, known.writeQueues, permission, filterType, sysFlag, order, kept, true);
+    }
+
+    /** Whether its attributes ask for compaction, in any case of letters, as RocketMQ reads them. */
+    public boolean asksForCompaction() {
+        return COMPACTION.equalsIgnoreCase(attributes.get(CLEANUP_POLICY));
+    }
+
+    /** Whether it is compacted and has one queue, so that the offsets of its messages are versions of their keys. */
+    public boolean isTable() {
+        return compacted && queues() == 1;
     }
 
     /** A topic with as many queues to read as to write, readable and writable. */

@@ -11,6 +11,7 @@ import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TableSizes;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.table.RowLimits;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.TopicNames;
@@ -76,8 +77,8 @@ public final class Creations {
      * @param caller on whose account; null for the leader's own work
      * @throws RefusedException if there may be no such topic
      */
-    List<ProposedRecord> topic(TopicConfig config, Cause cause, @Nullable Caller caller) {
-        String name = config.name();
+    List<ProposedRecord> topic(TopicConfig asked, Cause cause, @Nullable Caller caller) {
+        String name = asked.name();
         if (cause == Cause.FIRST_USE && !switches().topics()) {
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC,
@@ -92,6 +93,8 @@ public final class Creations {
         if (group != null && caller != null && GroupNames.isSystem(group)) {
             refuse(GroupNames.reasonUntouchable(group));
         }
+        TopicConfig config =
+                cause == Cause.OPERATOR ? RowLimits.marked(asked, view.topic(name), view.featureLevel()) : asked;
         String user = caller == null ? null : caller.user();
         Price price = prices.of(user, config);
         boolean needed = cause == Cause.BROKER && group != null && isOwedTo(group, name);

@@ -59,7 +59,7 @@ public final class TopicSource {
             return existing;
         }
         TopicConfig model = view.topic(modelTopic);
-        if (model == null || !model.inheritable()) {
+        if (model == null || !model.inheritable() || model.compacted()) {
             return null;
         }
         int queues = Math.max(0, Math.min(wantedQueues, model.writeQueues()));

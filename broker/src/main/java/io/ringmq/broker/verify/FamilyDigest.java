@@ -15,6 +15,8 @@ import java.util.zip.CRC32C;
  */
 final class FamilyDigest implements DigestPart {
     private static final int ENTRIES_PER_STEP = 10_000;
+    /** A larger entry counts as several, so that a step reads a few megabytes of whole messages at most. */
+    private static final int ENTRY_BYTES = 512;
 
     private final Family family;
     private final long fromOffset;
@@ -36,9 +38,10 @@ final class FamilyDigest implements DigestPart {
         state.scan(family, KeyRange.from(next), (key, value) -> {
             add(key, value);
             next = Arrays.copyOf(key, key.length + 1);
-            return --left[0] > 0;
+            left[0] -= 1 + value.length / ENTRY_BYTES;
+            return left[0] > 0;
         });
-        return left[0] == 0;
+        return left[0] <= 0;
     }
 
     private void add(byte[] key, byte[] value) {

@@ -1,5 +1,6 @@
 package io.ringmq.broker.verify;
 
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.server.admin.ReplicaDigestBody;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.state.Family;
@@ -41,7 +42,10 @@ final class ReplicaDigest {
             if (family == Family.KEY_INDEX) {
                 continue;
             }
-            todo.add(new FamilyDigest(family, mark.fromOffset(), state));
+            // A replica of an earlier release has no such part.
+            if (!family.isMadeOnUse() || FeatureLevel.storedIn(state) >= FeatureLevel.THIRD) {
+                todo.add(new FamilyDigest(family, mark.fromOffset(), state));
+            }
         }
         long segmentBytes = log.segmentBytes();
         for (long from = mark.fromOffset(); from < toOffset; from += segmentBytes - from % segmentBytes) {

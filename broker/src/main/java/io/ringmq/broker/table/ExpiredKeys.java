@@ -1,0 +1,89 @@
+package io.ringmq.broker.table;
+
+import io.ringmq.broker.feature.DeadlineScheduler;
+import io.ringmq.broker.feature.WriteGate;
+import io.ringmq.broker.state.StateKeys;
+import io.ringmq.store.record.ProposedRecord;
+import io.ringmq.store.state.Family;
+import io.ringmq.store.state.StateStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the keys whose time to live is over, and has a tombstone written for each. For one thread at a time. */
+final class ExpiredKeys implements DeadlineScheduler.Source {
+    /** Of one proposal. */
+    static final int MAX_KEYS = 256;
+
+    private static final long FULL_PAUSE_MS = 1_000;
+
+    private final RowView view;
+    private final RowMessages messages;
+    private final WriteGate gate;
+    private volatile long nextMs = TopicRows.NEVER;
+
+    private record Due(String key, long offset) {}
+
+    ExpiredKeys(RowView view, RowMessages messages, WriteGate gate) {
+        this.view = view;
+        this.messages = messages;
+        this.gate = gate;
+    }
+
+    @Override
+    public long earliestMs() {
+        return nextMs;
+    }
+
+    /** The topic that has waited longest comes first, so one with many such keys holds up no other for good. */
+    @Override
+    public DeadlineScheduler.Round look(long nowMs) {
+        List<ProposedRecord> records = new ArrayList<>();
+        if (gate.closedBecause() != null && !gate.hasReserve()) {
+            nextMs = nowMs + FULL_PAUSE_MS;
+            return new DeadlineScheduler.Round(records, results -> {});
+        }
+        while (records.isEmpty()) {
+            TopicRows first = view.topics().stream()
+                    .min(Comparator.comparingLong(TopicRows::expiresFromMs))
+                    .orElse(null);
+            nextMs = first == null ? TopicRows.NEVER : first.expiresFromMs();
+            if (first == null || nextMs > nowMs) {
+                break;
+            }
+            due(first, nowMs).forEach(due -> add(records, first, due));
+        }
+        return new DeadlineScheduler.Round(records, results -> {});
+    }
+
+    private List<Due> due(TopicRows topic, long nowMs) {
+        long fromMs = topic.takeExpiry();
+        List<Due> due = new ArrayList<>();
+        try {
+            view.store()
+                    .scan(
+                            Family.ROW_KEYS,
+                            RowKeys.expiries(topic.id(), fromMs),
+                            StateStore.Direction.ASCENDING,
+                            (key, value) -> {
+                                long expiresMs = RowKeys.timeOfExpiry(key);
+                                topic.expiresAt(expiresMs);
+                                return expiresMs <= nowMs
+                                        && due.add(new Due(RowKeys.keyOfExpiry(key), StateKeys.toLong(value)))
+                                        && due.size() < MAX_KEYS;
+                            });
+        } catch (RuntimeException e) {
+            topic.expiresAt(fromMs);
+            throw e;
+        }
+        return due;
+    }
+
+    private void add(List<ProposedRecord> records, TopicRows topic, Due due) {
+        byte[] slot = view.store().get(Family.ROW_KEYS, RowKeys.slot(topic.id(), StateKeys.name(due.key)));
+        if (slot != null) {
+            records.add(new RowCommand.Expire(topic.name(), topic.id(), due.key, due.offset).toRecord());
+            records.add(messages.expired(topic.name(), Slot.decode(slot).queueId(), due.key));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.ringmq.broker.table;
+
+import io.ringmq.broker.state.MessageFields;
+import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.message.RowProperties;
+import io.ringmq.remoting.message.WireMessage;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * The last message of a key.
+ *
+ * @param tombstone whether it deletes the key
+ * @param expiresMs when the key expires, 0 if it never does
+ * @param message in the wire layout with both its offsets, from position 0; the reader's own copy
+ */
+public record Row(String key, int queueId, long offset, boolean tombstone, long expiresMs, ByteBuffer message) {
+    static Row of(byte[] stored) {
+        ByteBuffer message = ByteBuffer.wrap(stored);
+        MessageFields fields = Objects.requireNonNull(MessageFields.read(message), "a row holds a message");
+        String properties = fields.properties().text();
+        boolean tombstone = RowProperties.isTombstone(properties, fields.bodyBytes());
+        return new Row(
+                fields.properties().wholeKeys(),
+                fields.queueId(),
+                MessageLayout.queueOffset(message, 0),
+                tombstone,
+                tombstone ? 0 : RowProperties.expiresMs(properties, fields.storeTimestampMs()),
+                message);
+    }
+
+    /** In a table: rises with every write of the key, and is never 0, which stands for an absent key. */
+    public long version() {
+        return offset + 1;
+    }
+
+    /** Whether the key has this value at a time. */
+    public boolean isLive(long nowMs) {
+        return !tombstone && (expiresMs == 0 || nowMs < expiresMs);
+    }
+
+    /** Where the message lies in the log, or did. */
+    public long physicalOffset() {
+        return MessageLayout.physicalOffset(message, 0);
+    }
+
+    public long storeTimeMs() {
+        return MessageLayout.storeTimestampMs(message, 0);
+    }
+
+    public WireMessage decoded() {
+        return MessageLayout.read(message.duplicate().rewind());
+    }
+}

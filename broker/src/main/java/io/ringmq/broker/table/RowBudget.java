@@ -1,0 +1,40 @@
+package io.ringmq.broker.table;
+
+import io.ringmq.broker.feature.Budget;
+import io.ringmq.broker.feature.Budgets;
+import io.ringmq.broker.feature.Call;
+import io.ringmq.broker.state.StateKeys;
+import io.ringmq.remoting.message.RowProperties;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.store.record.ProposedRecord;
+import java.util.Objects;
+
+/**
+ * The budget for the rows of all compacted topics of a ring. The leader does not look a key up before the log, so a value costs
+ * its whole size even if it replaces another. Thread-safe.
+ */
+public final class RowBudget {
+    /** A row lies in the log, in the state with what that has yet to clear away, and for a while in a snapshot. */
+    private static final int DISK_PERCENT = 15;
+
+    /** A tombstone with no more than this in body and properties, beside its key, is free: it replaces a row, or gets none. */
+    private static final int FREE_TOMBSTONE_BYTES = 512;
+
+    private final Budget budget;
+
+    public RowBudget(Budgets budgets, Rows rows) {
+        budget = budgets.ofDisk("rows", DISK_PERCENT, "delete keys or compacted topics", rows.table());
+    }
+
+    /** The record of a message for a compacted topic, with its price. */
+    public ProposedRecord priced(Call call, WireMessage message, ProposedRecord record) {
+        String key = Objects.requireNonNullElse(RowProperties.key(message.properties()), "");
+        int bodyBytes = message.body().remaining();
+        if (RowProperties.isTombstone(message.properties(), bodyBytes)
+                && bodyBytes + message.properties().length() - key.length() <= FREE_TOMBSTONE_BYTES) {
+            return record;
+        }
+        long bytes = Rows.bytesOf(record.payloadBytes(), StateKeys.name(key).length);
+        return budget.price(Budget.payer(call), message.topic(), bytes).on(record);
+    }
+}

@@ -1,0 +1,124 @@
+package io.ringmq.broker.table;
+
+import io.ringmq.broker.state.StateKeys;
+import io.ringmq.store.state.KeyRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the rows of compacted topics lie in the store. Every key begins with the id of its topic, so a topic is one range of
+ * each family.
+ *
+ * <pre>
+ *  family    key                                    value
+ *  ROWS      topic id 4, queue id 4, offset 8       the message in the wire layout, with both its offsets
+ *  ROW_KEYS  topic id 4, 'k', key (UTF-8)           see Slot
+ *            topic id 4, 'e', expiry 8, key         offset 8; for each value with a time to live
+ *            topic id 4, 't', queue id 4, offset 8  key; for each tombstone
+ *            topic id 4, 'q', queue id 4            see QueueFigures
+ * </pre>
+ */
+final class RowKeys {
+    private static final byte SLOT = 'k';
+    private static final byte EXPIRY = 'e';
+    private static final byte TOMBSTONE = 't';
+    private static final byte FIGURES = 'q';
+
+    private static final int HEAD_BYTES = Integer.BYTES + 1;
+
+    private RowKeys() {}
+
+    private static ByteBuffer head(int topicId, byte kind, int moreBytes) {
+        return ByteBuffer.allocate(HEAD_BYTES + moreBytes).putInt(topicId).put(kind);
+    }
+
+    /** All of a topic, in either family. */
+    static KeyRange ofTopic(int topicId) {
+        return KeyRange.prefix(
+                ByteBuffer.allocate(Integer.BYTES).putInt(topicId).array());
+    }
+
+    static byte[] row(int topicId, int queueId, long offset) {
+        return ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES)
+                .putInt(topicId)
+                .putInt(queueId)
+                .putLong(offset)
+                .array();
+    }
+
+    static KeyRange rows(int topicId, int queueId, long fromOffset, long toOffset) {
+        return KeyRange.of(
+                row(topicId, queueId, Math.max(0, fromOffset)), row(topicId, queueId, Math.max(0, toOffset)));
+    }
+
+    /** Of the key of a row or of a tombstone. */
+    static long offsetOf(byte[] stored) {
+        return ByteBuffer.wrap(stored).getLong(stored.length - Long.BYTES);
+    }
+
+    static byte[] slot(int topicId, byte[] key) {
+        return head(topicId, SLOT, key.length).put(key).array();
+    }
+
+    /** The slots of the keys with a prefix; only those behind a key, if one is given. */
+    static KeyRange slots(int topicId, String prefix, @Nullable String afterKey) {
+        KeyRange all = KeyRange.prefix(slot(topicId, StateKeys.name(prefix)));
+        byte[] next = afterKey == null ? all.from() : slot(topicId, StateKeys.name(afterKey + '\0'));
+        return Arrays.compareUnsigned(next, all.from()) <= 0
+                ? all
+                : KeyRange.of(next, Objects.requireNonNull(all.to()));
+    }
+
+    static String keyOfSlot(byte[] stored) {
+        return text(stored, HEAD_BYTES);
+    }
+
+    static byte[] expiry(int topicId, long expiresMs, byte[] key) {
+        return head(topicId, EXPIRY, Long.BYTES + key.length)
+                .putLong(expiresMs)
+                .put(key)
+                .array();
+    }
+
+    static KeyRange expiries(int topicId, long fromMs) {
+        return KeyRange.of(expiry(topicId, fromMs, new byte[0]), expiry(topicId, Long.MAX_VALUE, new byte[0]));
+    }
+
+    static long timeOfExpiry(byte[] stored) {
+        return ByteBuffer.wrap(stored).getLong(HEAD_BYTES);
+    }
+
+    static String keyOfExpiry(byte[] stored) {
+        return text(stored, HEAD_BYTES + Long.BYTES);
+    }
+
+    static byte[] tombstone(int topicId, int queueId, long offset) {
+        return head(topicId, TOMBSTONE, Integer.BYTES + Long.BYTES)
+                .putInt(queueId)
+                .putLong(offset)
+                .array();
+    }
+
+    static KeyRange tombstones(int topicId, int queueId, long fromOffset, long toOffset) {
+        return KeyRange.of(tombstone(topicId, queueId, fromOffset), tombstone(topicId, queueId, toOffset));
+    }
+
+    static byte[] figures(int topicId, int queueId) {
+        return head(topicId, FIGURES, Integer.BYTES).putInt(queueId).array();
+    }
+
+    static KeyRange figures(int topicId) {
+        return KeyRange.prefix(head(topicId, FIGURES, 0).array());
+    }
+
+    static int queueOfFigures(byte[] stored) {
+        return ByteBuffer.wrap(stored).getInt(HEAD_BYTES);
+    }
+
+    static String text(byte[] bytes, int from) {
+        return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
+    }
+}

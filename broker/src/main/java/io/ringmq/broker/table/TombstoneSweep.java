@@ -1,0 +1,90 @@
+package io.ringmq.broker.table;
+
+import io.ringmq.broker.feature.DeadlineScheduler;
+import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.store.record.ProposedRecord;
+import io.ringmq.store.state.Family;
+import io.ringmq.store.state.KeyRange;
+import io.ringmq.store.state.StateStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has tombstones dropped when they have been out of the log for their topic's {@code delete.retention.ms}. Their age alone would
+ * not do: a reader that has just read a value from the log, which retention then takes, still needs the tombstone.
+ *
+ * <p>The leader marks where its log begins in a queue, and when the time is over drops the tombstones below that mark and sets the
+ * next. So a tombstone stays for up to twice the time. The mark is replicated and outlasts leaders. For one thread at a time.
+ */
+final class TombstoneSweep implements DeadlineScheduler.Source {
+    /** Of one record. */
+    static final int MAX_TOMBSTONES = 256;
+
+    static final long LOOK_EVERY_MS = 10_000;
+
+    private static final int MAX_MARKS = 256;
+
+    private final RowView view;
+    private final RingView ring;
+    private volatile long nextMs;
+
+    TombstoneSweep(RowView view, RingView ring) {
+        this.view = view;
+        this.ring = ring;
+    }
+
+    @Override
+    public long earliestMs() {
+        return nextMs;
+    }
+
+    @Override
+    public DeadlineScheduler.Round look(long nowMs) {
+        nextMs = TopicRows.NEVER;
+        List<ProposedRecord> records = new ArrayList<>();
+        for (TopicRows topic : view.topics()) {
+            TopicConfig config = ring.topic(topic.name());
+            for (TopicRows.Queue queue : topic.queues()) {
+                RowCommand next = config == null ? null : next(queue, RowLimits.deleteRetentionMs(config), nowMs);
+                if (next != null) {
+                    records.add(next.toRecord());
+                }
+                if (next instanceof RowCommand.Drop || records.size() == MAX_MARKS) {
+                    return new DeadlineScheduler.Round(records, results -> {});
+                }
+            }
+        }
+        return new DeadlineScheduler.Round(records, results -> {});
+    }
+
+    private @Nullable RowCommand next(TopicRows.Queue queue, long retentionMs, long nowMs) {
+        QueueFigures figures = queue.written;
+        if (figures.tombstones() == 0) {
+            return null;
+        }
+        nextMs = nowMs + LOOK_EVERY_MS;
+        TopicRows topic = queue.topic();
+        boolean over = nowMs - figures.markedMs() >= retentionMs;
+        List<RowCommand.Tombstone> marked =
+                tombstones(queue, figures.droppedBelow(), figures.markedBelow(), over ? MAX_TOMBSTONES : 1);
+        if (!marked.isEmpty()) {
+            return over ? new RowCommand.Drop(topic.name(), topic.id(), queue.id, marked) : null;
+        }
+        long inLog = ring.minOffset(topic.name(), queue.id);
+        return tombstones(queue, figures.markedBelow(), inLog, 1).isEmpty()
+                ? null
+                : new RowCommand.Mark(topic.name(), topic.id(), queue.id, inLog, nowMs);
+    }
+
+    private List<RowCommand.Tombstone> tombstones(TopicRows.Queue queue, long fromOffset, long toOffset, int most) {
+        List<RowCommand.Tombstone> found = new ArrayList<>();
+        KeyRange range = RowKeys.tombstones(queue.topic().id(), queue.id, fromOffset, toOffset);
+        view.store().scan(Family.ROW_KEYS, range, StateStore.Direction.ASCENDING, (key, value) -> {
+            found.add(new RowCommand.Tombstone(RowKeys.text(value, 0), RowKeys.offsetOf(key)));
+            return found.size() < most;
+        });
+        return found;
+    }
+}
