@@ -2,6 +2,7 @@ package io.ringmq.bench.system;
 
 import io.ringmq.cluster.ClusterView;
 import io.ringmq.cluster.Ports;
+import io.ringmq.cluster.apache.ApacheLayout;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.JavaCommand;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
@@ -23,11 +24,8 @@ import java.util.stream.IntStream;
 /** Apache RocketMQ, replicated by DLedger or by its controller mode, and with a proxy for gRPC if asked. */
 final class RocketMqPeer implements Peer {
     private static final String PEER = "rocketmq";
-    private static final String NAMESERVER = "namesrv";
     private static final String PROXY = "rocketmq-proxy";
     private static final String PROXY_MAIN = "org.apache.rocketmq.proxy.ProxyStartup";
-    private static final String NAMESERVER_MAIN = "org.apache.rocketmq.namesrv.NamesrvStartup";
-    private static final String BROKER_MAIN = "org.apache.rocketmq.broker.BrokerStartup";
     private static final int READ_WRITE = 6;
 
     /** Asks a master for the state of its replicas; RingMQ has no such request. */
@@ -35,12 +33,15 @@ final class RocketMqPeer implements Peer {
 
     private final Distribution distribution;
     private final RocketMqConfig config;
+    private final ApacheLayout layout;
     private final ClusterView view;
 
     RocketMqPeer(SystemKind replication, Path dir, FlushMode flush, Distribution distribution) {
         this.distribution = distribution;
-        this.config = new RocketMqConfig(dir, Ports.freeBase(RocketMqConfig::ports), replication, flush);
-        this.view = new ClusterView(config.namesrvAddress());
+        int basePort = Ports.freeBase(base -> new RocketMqConfig(dir, base, replication, flush).ports());
+        this.config = new RocketMqConfig(dir, basePort, replication, flush);
+        this.layout = config.layout();
+        this.view = new ClusterView(layout.namesrvAddress());
     }
 
     @Override
@@ -50,7 +51,7 @@ final class RocketMqPeer implements Peer {
 
     @Override
     public String address() {
-        return config.hasProxy() ? config.proxyAddress() : config.namesrvAddress();
+        return config.hasProxy() ? config.proxyAddress() : layout.namesrvAddress();
     }
 
     @Override
@@ -93,7 +94,7 @@ final class RocketMqPeer implements Peer {
     @Override
     public void prepare() throws IOException {
         Files.createDirectories(config.dir());
-        Files.writeString(config.file(NAMESERVER), config.nameserver(NAMESERVER));
+        Files.writeString(config.file(ApacheLayout.NAMESERVER), config.nameserver());
         for (int node = 0; node < Replicas.NODES; node++) {
             Files.writeString(config.file(PeerSystem.nodeName(node)), config.broker(node));
         }
@@ -105,9 +106,9 @@ final class RocketMqPeer implements Peer {
     @Override
     public List<Server> servers() {
         List<Server> servers = new ArrayList<>();
-        servers.add(server(NAMESERVER, List.of("-Xms256m", "-Xmx256m"), NAMESERVER_MAIN));
+        servers.add(server(ApacheLayout.NAMESERVER, List.of("-Xms256m", "-Xmx256m"), ApacheLayout.NAMESERVER_MAIN));
         nodes().mapToObj(PeerSystem::nodeName)
-                .map(name -> server(name, PeerSystem.BROKER_JVM_OPTIONS, BROKER_MAIN))
+                .map(name -> server(name, PeerSystem.BROKER_JVM_OPTIONS, ApacheLayout.BROKER_MAIN))
                 .forEach(servers::add);
         return servers;
     }
@@ -130,14 +131,12 @@ final class RocketMqPeer implements Peer {
         return new Server(
                 name,
                 JavaCommand.of(options(name, jvmOptions), distribution.peer(PEER), mainClass, arguments),
-                "boot success");
+                ApacheLayout.READY_LINE);
     }
 
     private List<String> options(String name, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
-        // Its logs and some of its state go below the home directory of the user.
-        options.add("-Duser.home=" + config.dataDir(name));
-        options.add("-Drocketmq.home.dir=" + config.dir());
+        options.addAll(layout.directoryOptions(name));
         return options;
     }
 
@@ -145,7 +144,7 @@ final class RocketMqPeer implements Peer {
     public boolean createTopic(String topic, int queues) {
         CreateTopicHeader header =
                 new CreateTopicHeader(topic, "TBW102", queues, queues, READ_WRITE, "SINGLE_TAG", 0, false, null);
-        return view.createTopic(config.brokerName(), header);
+        return view.createTopic(layout.brokerName(), header);
     }
 
     /** Slaves copy topics every ten seconds; one that has not done so could not serve the topic after a failover. */
@@ -154,20 +153,20 @@ final class RocketMqPeer implements Peer {
         Command question = Command.request(RequestCode.GET_TOPIC_CONFIG, Map.of("topic", topic));
         return view.hasRoute(topic)
                 && nodes().allMatch(node ->
-                        ask(config.brokerAddress(node), question).isPresent());
+                        ask(layout.brokerAddress(node), question).isPresent());
     }
 
     @Override
     public OptionalInt leader(String topic) {
-        return view.leader(config.brokerName()).stream()
-                .mapToInt(config::nodeAt)
+        return view.leader(layout.brokerName()).stream()
+                .mapToInt(layout::nodeAt)
                 .findFirst();
     }
 
     @Override
     public boolean isWhole() {
-        return view.leader(config.brokerName()).filter(this::hasFollowers).isPresent()
-                && view.addresses(config.brokerName()).values().stream()
+        return view.leader(layout.brokerName()).filter(this::hasFollowers).isPresent()
+                && view.addresses(layout.brokerName()).values().stream()
                                 .distinct()
                                 .count()
                         == Replicas.NODES;

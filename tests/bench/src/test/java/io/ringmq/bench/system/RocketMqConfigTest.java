@@ -20,11 +20,11 @@ class RocketMqConfigTest {
 
     @Test
     void everyPortIsInTheLayoutOnce() throws IOException {
-        assertEquals(16, new HashSet<>(RocketMqConfig.ports(20_000)).size());
+        assertEquals(16, new HashSet<>(dLedger.ports()).size());
         Properties properties = properties(dLedger.broker(2));
         assertEquals("20022", properties.getProperty("listenPort"));
         assertEquals("20023", properties.getProperty("haListenPort"));
-        assertEquals(2, dLedger.nodeAt(dLedger.brokerAddress(2)));
+        assertEquals(2, dLedger.layout().nodeAt(dLedger.layout().brokerAddress(2)));
     }
 
     @Test
@@ -38,10 +38,10 @@ class RocketMqConfigTest {
 
     @Test
     void theControllerIsInTheNameserverOfControllerModeOnly() throws IOException {
-        Properties nameserver = properties(controller.nameserver("namesrv"));
+        Properties nameserver = properties(controller.nameserver());
         assertEquals("n0-127.0.0.1:20051", nameserver.getProperty("controllerDLegerPeers"));
         assertEquals("/run/rocketmq/data/namesrv/controller", nameserver.getProperty("controllerStorePath"));
-        assertFalse(properties(dLedger.nameserver("namesrv")).containsKey("enableControllerInNamesrv"));
+        assertFalse(properties(dLedger.nameserver()).containsKey("enableControllerInNamesrv"));
         Properties broker = properties(controller.broker(0));
         assertEquals("127.0.0.1:20051", broker.getProperty("controllerAddr"));
         assertEquals("2", broker.getProperty("minInSyncReplicas"));
