@@ -43,13 +43,16 @@ public final class WaitingRequests<K, H extends WaitingRequests.Held> {
      */
     public record Bounds(int perKey, int inTotal) {}
 
-    /** The ways out of the wait that need an answer. */
+    /** The ways out of the wait. */
     public interface Held {
         /** There may be messages. */
         void woken();
 
         /** Its time is over. */
         void timedOut();
+
+        /** Its client has left. Called by the thread that reports this, so it must not block. */
+        default void dropped() {}
     }
 
     /**
@@ -121,7 +124,9 @@ public final class WaitingRequests<K, H extends WaitingRequests.Held> {
     /** Drops the requests of a closed connection; nobody is there to read their answers. */
     public void disconnected(ClientEndpoint endpoint) {
         for (Waiter<K, H> waiter : ofEndpoint.getOrDefault(endpoint, Set.of())) {
-            release(waiter, null);
+            if (release(waiter, null)) {
+                waiter.held.dropped();
+            }
         }
     }
 

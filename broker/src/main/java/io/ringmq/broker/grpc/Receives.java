@@ -75,7 +75,8 @@ final class Receives implements Handler<RingCall, ReceiveMessageRequest, Receive
                 ConsumerRequests.filterType(request.getFilterExpression()),
                 request.getFilterExpression().getExpression(),
                 inOrder,
-                request.getAttemptId().isEmpty() ? null : request.getAttemptId());
+                request.getAttemptId().isEmpty() ? null : request.getAttemptId(),
+                request.getAutoRenew() ? call.client().clientId() : "");
     }
 
     private void warnIfUnordered(RingView view, PopRequest pop) {

@@ -6,14 +6,17 @@ import io.ringmq.store.record.MalformedRecordException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The batches in flight that were renewed, by the consumer that holds them. Changed by the applying thread, read by any. */
+/** The batches in flight that have a holder, by the consumer that holds them. Changed by the applying thread, read by any. */
 final class Holders {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_HOLDER = 2;
 
     private final Map<Holder, Set<Held>> batches = new ConcurrentHashMap<>();
+
+    private volatile Consumer<Holder> listener = holder -> {};
 
     record Holder(String group, String clientId) {}
 
@@ -72,8 +75,14 @@ final class Holders {
     }
 
     private void add(String clientId, Held held) {
-        batches.computeIfAbsent(new Holder(held.batch.queue().group(), clientId), any -> ConcurrentHashMap.newKeySet(1))
-                .add(held);
+        Holder holder = new Holder(held.batch.queue().group(), clientId);
+        batches.computeIfAbsent(holder, any -> ConcurrentHashMap.newKeySet(1)).add(held);
+        listener.accept(holder);
+    }
+
+    /** The listener hears, on the applying thread, of each holder that takes or renews a batch. It must be cheap. */
+    void onHeld(Consumer<Holder> newListener) {
+        listener = newListener;
     }
 
     private void remove(String clientId, Held held) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param attemptId who calls again with it is the one who has the messages; empty if nobody can
  * @param messages ascending by offset
- * @param holder client id of the consumer for which they were renewed; else empty
+ * @param holder client id of the consumer that keeps them; else empty
  */
 public record OrderedBatch(String attemptId, long popTimeMs, List<Message> messages, String holder) {
 
@@ -113,6 +113,21 @@ public record OrderedBatch(String attemptId, long popTimeMs, List<Message> messa
     /** How often each message was handed out before, in their order. */
     List<Integer> deliveries() {
         return messages.stream().map(Message::deliveries).toList();
+    }
+
+    /** How often a message was handed out before; 0 if it is not in the batch. */
+    int deliveries(long offset) {
+        Message message = find(offset);
+        return message == null ? 0 : message.deliveries;
+    }
+
+    /** The messages in flight that have this invisible time, from the pop time on. */
+    List<Long> inFlightFor(long invisibleMs) {
+        long visibleMs = PopCheckpoint.dueMs(popTimeMs, invisibleMs);
+        return messages.stream()
+                .filter(message -> !message.acknowledged && message.visibleMs == visibleMs)
+                .map(Message::offset)
+                .toList();
     }
 
     /** How many of these messages are in the batch, acknowledged or not. */

@@ -44,6 +44,9 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
 
     private void check(PopRequest request) {
         PopChecks.requireAttempt(request.attemptId());
+        if (!request.holder().isEmpty()) {
+            PopChecks.requireClientId(request.holder());
+        }
         if (request.maxMessages() < 1 || request.maxMessages() > PopLimits.MAX_MESSAGES) {
             throw PopChecks.invalid(
                     "a pop takes 1 to " + PopLimits.MAX_MESSAGES + " messages, not " + request.maxMessages());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param resolved bit i is set once message i was acknowledged, revived or given another invisible time
  * @param offsets queue offsets of the messages, ascending
- * @param holder client id of the consumer for which they were renewed; else empty
+ * @param holder client id of the consumer that keeps them; else empty
  */
 record PopCheckpoint(PopBatch batch, long invisibleMs, long resolved, List<Long> offsets, String holder) {
 

@@ -6,6 +6,7 @@ import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.TopicSource;
+import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.message.GroupNames;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,14 @@ final class PopChecks {
         if (attemptId != null && attemptId.length() > PopLimits.MAX_ATTEMPT_ID_CHARS) {
             throw invalid("an attemptId has at most " + PopLimits.MAX_ATTEMPT_ID_CHARS + " characters, not "
                     + attemptId.length());
+        }
+    }
+
+    /** The id of a holder is short enough to be stored. */
+    static void requireClientId(String clientId) {
+        if (clientId.isEmpty() || clientId.length() > HeartbeatBody.MAX_CLIENT_ID_CHARS) {
+            throw invalid("a client id has 1 to " + HeartbeatBody.MAX_CLIENT_ID_CHARS + " characters, not "
+                    + clientId.length());
         }
     }
 

@@ -78,23 +78,26 @@ public final class PopFeature implements Feature.Arrivals {
         membership.onSubscriptions(handover::subscribed);
         checks = new PopChecks(view, topics);
         PopSelector selector = new PopSelector(view, pops, stored, group.log()::endOffset, limits, times);
+        PopReader reader = new PopReader(stored, traffic);
+        Repetitions repetitions = new Repetitions(proposals, pops, view, reader, polling, runtime.uptimeMs());
         PopService service = new PopService(
                 proposals,
                 rights,
                 budgets,
                 pops,
                 selector,
-                new PopReader(stored, traffic),
+                reader,
                 polling,
                 times,
                 revival,
+                repetitions,
                 runtime.executor());
         receipts = new ReceiptWire(ringName, view);
         this.pops = new PopAdmission(checks, filters, service, times, limits, handover);
         acks = new Acknowledgements(proposals, checks, view, service);
         changes = new InvisibleTimes(proposals, checks, service, selector, times, revival);
-        releases = new Releases(proposals, pops, membership.consumers(), service, revival, runtime);
-        renewals = new Renewals(proposals, pops, checks, budgets, releases);
+        releases = new Releases(proposals, repetitions, membership.consumers(), service, revival, runtime);
+        renewals = new Renewals(proposals, pops, checks, budgets, repetitions);
         deadLetters = new PoppedDeadLetters(proposals, pops, checks, revived, service, runtime.executor());
         notification = new NotificationHandler(proposals, checks, selector, polling, times);
         pollingInfo = new PollingInfoHandler(checks, polling);
@@ -183,6 +186,7 @@ public final class PopFeature implements Feature.Arrivals {
     public void leaderElsewhere() {
         polling.wakeAll();
         times.forget();
+        releases.leaderElsewhere();
     }
 
     @Override

@@ -52,6 +52,11 @@ final class PopPolling {
         public void timedOut() {
             then.timedOut();
         }
+
+        @Override
+        public void dropped() {
+            then.dropped();
+        }
     }
 
     /** @param bounds how many requests may wait on one topic for one group, and in total */
@@ -99,6 +104,14 @@ final class PopPolling {
     void wake(String group, String topic, GroupQueue queue) {
         boolean redeliveries = PopTopics.isRetry(group, queue.topic());
         wake(new GroupTopic(group, topic), redeliveries ? ANY_QUEUE : queue.queueId());
+    }
+
+    /** Wakes each request of the queue's group that may have its messages. */
+    void wakeEach(GroupQueue queue) {
+        int queueId = PopTopics.isRetry(queue.group(), queue.topic()) ? ANY_QUEUE : queue.queueId();
+        pops.wake(
+                new GroupTopic(queue.group(), PopTopics.original(queue.group(), queue.topic())),
+                pop -> pop.takes(queueId));
     }
 
     private void wake(GroupTopic key, int queueId) {

@@ -7,6 +7,7 @@ import io.ringmq.broker.traffic.Traffic;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,12 +30,24 @@ final class PopReader {
      * @throws RefusedException if no queue is left, and one could not be read
      */
     PopResult read(PopRequest request, List<PopSelection> granted, long popTimeMs) {
+        return read(
+                request,
+                granted,
+                selection -> new PopBatch(selection.queue(), selection.offsets().get(0), popTimeMs));
+    }
+
+    /** The same for messages that keep the name of an earlier pop. */
+    PopResult readAgain(PopRequest request, PopSelection selection, PopBatch name) {
+        return read(request, List.of(selection), same -> name);
+    }
+
+    private PopResult read(PopRequest request, List<PopSelection> granted, Function<PopSelection, PopBatch> names) {
         List<Batch> batches = new ArrayList<>();
         long rest = 0;
         RefusedException unreadable = null;
         for (PopSelection selection : granted) {
             try {
-                batches.add(batch(selection, popTimeMs, request.inOrder()));
+                batches.add(batch(selection, names.apply(selection), request.inOrder()));
                 rest += selection.rest();
             } catch (OffsetRemovedException e) {
                 LOG.debug("messages of {} were deleted when they had just been popped", selection.queue(), e);
@@ -58,11 +71,11 @@ final class PopReader {
         return new PopResult.Popped(batches, rest);
     }
 
-    private Batch batch(PopSelection selection, long popTimeMs, boolean inOrder) {
+    private Batch batch(PopSelection selection, PopBatch name, boolean inOrder) {
         GroupQueue queue = selection.queue();
         List<Long> offsets = selection.offsets();
-        Handout handout =
-                new Handout(queue.group(), queue.topic(), queue.queueId(), offsets.get(0), popTimeMs, inOrder);
+        Handout handout = new Handout(
+                queue.group(), queue.topic(), queue.queueId(), name.startOffset(), name.popTimeMs(), inOrder);
         return new Batch(handout, offsets, selection.deliveries(), stored.read(selection.entries()));
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param filterType TAG, SQL92, or null for TAG
  * @param filter null for all messages
  * @param attemptId of a pop in order: a repetition with the same id gets the same messages
+ * @param holder client id of a consumer that keeps the messages for as long as it lives, see {@link Renewal}; else empty
  */
 public record PopRequest(
         String group,
@@ -24,7 +25,8 @@ public record PopRequest(
         @Nullable String filterType,
         @Nullable String filter,
         boolean inOrder,
-        @Nullable String attemptId) {
+        @Nullable String attemptId,
+        String holder) {
     public static final int ANY_QUEUE = -1;
 
     /** The attempt id as the log has it: empty if there is none, or the pop is not in order. */

@@ -10,6 +10,7 @@ import io.ringmq.broker.feature.TopicRights;
 import io.ringmq.broker.feature.WaitingRequests;
 import io.ringmq.broker.pop.PopResult.Empty;
 import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,7 @@ final class PopService {
     private final PopPolling polling;
     private final PopTimes times;
     private final Revival revival;
+    private final Repetitions repetitions;
 
     /** Runs reads of the log; must not reject. */
     private final Executor executor;
@@ -72,6 +74,7 @@ final class PopService {
             PopPolling polling,
             PopTimes times,
             Revival revival,
+            Repetitions repetitions,
             Executor executor) {
         this.proposals = proposals;
         this.rights = rights;
@@ -82,6 +85,7 @@ final class PopService {
         this.polling = polling;
         this.times = times;
         this.revival = revival;
+        this.repetitions = repetitions;
         this.executor = executor;
     }
 
@@ -96,7 +100,10 @@ final class PopService {
     }
 
     private void attempt(PendingPop pop, int number) {
-        attempt(pop, number, selector.limits().maxBytes());
+        Runnable choosing = () -> attempt(pop, number, selector.limits().maxBytes());
+        if (!repetitions.serve(pop, step -> executor.execute(() -> guarded(pop, step)), choosing)) {
+            choosing.run();
+        }
     }
 
     private void attempt(PendingPop pop, int number, int maxBytes) {
@@ -118,18 +125,14 @@ final class PopService {
             return;
         }
         try {
-            proposals.propose(
-                    chosen.stream()
-                            .map(selection -> record(pop, selection, popTimeMs))
-                            .toList(),
-                    taking);
+            proposals.propose(records(pop, chosen, popTimeMs), taking);
         } catch (RuntimeException e) {
             taking.release();
             throw e;
         }
     }
 
-    private static int withHandles(PendingPop pop, int bytes) {
+    static int withHandles(PendingPop pop, int bytes) {
         return bytes == 0 ? 0 : bytes + HANDLE_BYTES * Math.min(pop.request().maxMessages(), bytes / HANDLE_BYTES);
     }
 
@@ -158,6 +161,26 @@ final class PopService {
             popTimeMs = Math.max(popTimeMs, selector.leastPopTimeMs(selection.queue()));
         }
         return popTimeMs;
+    }
+
+    /** The takes, and behind them what gives their messages to the holder. A leader of an earlier level would repeat no answer. */
+    private List<ProposedRecord> records(PendingPop pop, List<PopSelection> chosen, long popTimeMs) {
+        PopRequest request = pop.request();
+        List<ProposedRecord> records = new ArrayList<>();
+        chosen.forEach(selection -> records.add(record(pop, selection, popTimeMs)));
+        if (request.holder().isEmpty() || proposals.levels().current() < FeatureLevel.THIRD) {
+            return records;
+        }
+        for (PopSelection selection : chosen) {
+            if (!selection.entries().isEmpty()) {
+                PopBatch batch =
+                        selection.take(popTimeMs, request.invisibleMs()).batch();
+                PopCommand.Renew hold = new PopCommand.Renew(
+                        batch, request.inOrder(), request.holder(), request.invisibleMs(), Renewal.UNCONFIRMED_MS);
+                records.add(budgets.priced(Budget.payer(pop.call()), hold));
+            }
+        }
+        return records;
     }
 
     private ProposedRecord record(PendingPop pop, PopSelection selection, long popTimeMs) {
@@ -256,6 +279,11 @@ final class PopService {
                     @Override
                     public void timedOut() {
                         guarded(pop, () -> resume(pop));
+                    }
+
+                    @Override
+                    public void dropped() {
+                        pop.outcome().done(Empty.TIMED_OUT);
                     }
                 });
         if (!held) {

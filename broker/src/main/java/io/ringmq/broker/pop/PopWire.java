@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * {@link PopMessageResponseHeader} describes; for redeliveries see {@link PopBodyWire}.
  */
 final class PopWire implements Forwarding<PopRequest, PopResult> {
+    /** A field of RingMQ's own. */
+    private static final String HOLDER = "holder";
+
     private static final int V5_0_0 = 413;
     private static final int V5_1_0 = 433;
 
@@ -66,12 +69,13 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
                 header.expressionType(),
                 header.expression(),
                 header.order(),
-                header.attemptId());
+                header.attemptId(),
+                request.fields().getOrDefault(HOLDER, ""));
     }
 
     @Override
     public Command request(PopRequest pop) {
-        return Command.request(
+        Command request = Command.request(
                 RequestCode.POP_MESSAGE,
                 new PopMessageHeader(
                         pop.group(),
@@ -86,6 +90,7 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
                         pop.filter(),
                         pop.inOrder(),
                         pop.attemptId()));
+        return pop.holder().isEmpty() ? request : request.withField(HOLDER, pop.holder());
     }
 
     private static Command answer(Command request, PopRequest pop, Refusal refusal) {
@@ -184,6 +189,9 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
         PopMessageResponseHeader header = PopMessageResponseHeader.parse(answer);
         Map<String, Integer> counts = new HashMap<>();
         entries(header.orderCountInfo()).forEach(entry -> counts.put(entry[1], Integer.parseInt(entry[2])));
+        Map<String, Long> starts = new HashMap<>();
+        entries(header.startOffsetInfo())
+                .forEach(entry -> starts.put(entry[0] + ' ' + entry[1], Long.valueOf(entry[2])));
         ByteBuffer body = answer.body().duplicate();
         List<Batch> batches = new ArrayList<>();
         for (String[] entry : entries(header.msgOffsetInfo())) {
@@ -191,8 +199,9 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
                     entry[0].equals(ReceiptHandle.NORMAL) ? pop.topic() : PopTopics.retry(pop.group(), pop.topic());
             List<Long> offsets =
                     Arrays.stream(entry[2].split(",", -1)).map(Long::valueOf).toList();
+            long startOffset = starts.getOrDefault(entry[0] + ' ' + entry[1], offsets.get(0));
             Handout handout = new Handout(
-                    pop.group(), topic, Integer.parseInt(entry[1]), offsets.get(0), header.popTimeMs(), pop.inOrder());
+                    pop.group(), topic, Integer.parseInt(entry[1]), startOffset, header.popTimeMs(), pop.inOrder());
             Batch batch = PopBodyWire.read(
                     body, handout, offsets, offset -> counts.getOrDefault(countKey(handout, offset), 0));
             if (!batch.offsets().isEmpty()) {

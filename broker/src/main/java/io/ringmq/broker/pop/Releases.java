@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Ends the invisible time of {@linkplain Renewal renewed} messages whose consumer is gone, on the leader. A consumer that lives
+ * Watches the holders of messages, and ends the invisible time of those whose consumer is gone, on the leader. A consumer that lives
  * costs no record. Thread-safe.
  */
 final class Releases implements DeadlineScheduler.Source {
@@ -32,6 +32,7 @@ final class Releases implements DeadlineScheduler.Source {
     private final ConsumerGroups consumers;
     private final PopService service;
     private final Revival revival;
+    private final Repetitions repetitions;
     private final Clock clock;
     private final LongSupplier uptimeMs;
     private final DeadlineScheduler work;
@@ -43,12 +44,13 @@ final class Releases implements DeadlineScheduler.Source {
 
     Releases(
             Proposals proposals,
-            Pops pops,
+            Repetitions repetitions,
             ConsumerGroups consumers,
             PopService service,
             Revival revival,
             RingRuntime runtime) {
-        this.holders = pops.holders();
+        this.repetitions = repetitions;
+        holders = repetitions.holders();
         this.consumers = consumers;
         this.service = service;
         this.revival = revival;
@@ -56,23 +58,29 @@ final class Releases implements DeadlineScheduler.Source {
         uptimeMs = runtime.uptimeMs();
         leadsSinceMs = uptimeMs.getAsLong();
         work = new DeadlineScheduler("renewed messages", proposals, this, clock, runtime.timer(), runtime.executor());
+        holders.onHeld(this::heardOf);
     }
 
     void leaderStarted() {
         leadsSinceMs = uptimeMs.getAsLong();
         missedMs.clear();
+        repetitions.forget();
         if (!holders.all().isEmpty()) {
             watch();
         }
     }
 
-    /** The consumer has just received messages, so it lives, whether it is a member or not. */
-    void heardOf(Holder holder) {
-        missedMs.remove(holder);
+    void leaderElsewhere() {
+        repetitions.forget();
     }
 
-    /** There are holders. */
-    void watch() {
+    /** The consumer has just received messages, so it lives, whether it is a member or not. */
+    private void heardOf(Holder holder) {
+        missedMs.remove(holder);
+        watch();
+    }
+
+    private void watch() {
         work.wakeBy(clock.millis() + SURVEY_MS);
     }
 
@@ -83,6 +91,7 @@ final class Releases implements DeadlineScheduler.Source {
 
     @Override
     public DeadlineScheduler.Round look(long nowMs) {
+        repetitions.survey();
         missedMs.keySet().retainAll(holders.all().keySet());
         List<Renew> releases = new ArrayList<>();
         holders.all().forEach((holder, batches) -> {

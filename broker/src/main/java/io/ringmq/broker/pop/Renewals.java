@@ -7,7 +7,6 @@ import io.ringmq.broker.feature.Operation;
 import io.ringmq.broker.feature.Outcome;
 import io.ringmq.broker.feature.Proposals;
 import io.ringmq.broker.state.ApplyResult;
-import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import java.util.List;
 
 /** Carries out a {@link Renewal}, on the leader. A repeated one changes nothing and is refused. Never blocks. */
@@ -16,14 +15,15 @@ final class Renewals implements Operation<Renewal, Done> {
     private final Pops pops;
     private final PopChecks checks;
     private final PopBudgets budgets;
-    private final Releases releases;
+    private final Repetitions repetitions;
 
-    Renewals(Proposals proposals, Pops pops, PopChecks checks, PopBudgets budgets, Releases releases) {
+    Renewals(Proposals proposals, Pops pops, PopChecks checks, PopBudgets budgets, Repetitions repetitions) {
+
+        this.repetitions = repetitions;
         this.proposals = proposals;
         this.pops = pops;
         this.checks = checks;
         this.budgets = budgets;
-        this.releases = releases;
     }
 
     @Override
@@ -32,18 +32,19 @@ final class Renewals implements Operation<Renewal, Done> {
         String clientId = renewal.clientId();
         checks.requireQueue(handout);
         PopChecks.requirePossible(new Receipt(handout, handout.startOffset()));
-        if (clientId.isEmpty() || clientId.length() > HeartbeatBody.MAX_CLIENT_ID_CHARS) {
-            throw PopChecks.invalid("a client id has 1 to " + HeartbeatBody.MAX_CLIENT_ID_CHARS + " characters, not "
-                    + clientId.length());
-        }
+        PopChecks.requireClientId(clientId);
+        boolean isHeld =
+                !repetitions.unconfirmed(handout.batch(), handout.inOrder()).isEmpty();
         PopCommand.Renew renew = new PopCommand.Renew(
-                handout.batch(), handout.inOrder(), clientId, Renewal.FIRST_MS, Renewal.LONGEST_MS);
-        releases.heardOf(new Holders.Holder(handout.group(), clientId));
+                handout.batch(),
+                handout.inOrder(),
+                clientId,
+                isHeld ? Renewal.UNCONFIRMED_MS : Renewal.FIRST_MS,
+                Renewal.LONGEST_MS);
         proposals.propose(call, List.of(budgets.priced(Budget.payer(call), renew)), outcome.from(results -> {
             if (!(results.get(0) instanceof ApplyResult.Applied)) {
                 throw PopChecks.notInFlight("message " + handout.startOffset());
             }
-            releases.watch();
             return Done.DONE;
         }));
     }

@@ -150,8 +150,7 @@ class GrpcAccessTest {
             client.signed("reader", SECRET);
             String handle = RawConsumer.handle(
                     consumer.await(consumer.pushRequest("1").setBatchSize(1)).get(0));
-            Waiting.until(
-                    "it is renewed", () -> client.heartbeat("") == Code.OK && RawConsumer.hasRenewed(nodes, 0, 1));
+            Waiting.until("it is renewed", () -> client.heartbeat("") == Code.OK && RawConsumer.hasRenewed(nodes, 0));
             MessageQueue.Builder foreign = consumer.queue(0).toBuilder().setTopic(RawClient.resource("%RETRY%others"));
             assertEquals(Code.FORBIDDEN, consumer.code(consumer.request().setMessageQueue(foreign)));
 

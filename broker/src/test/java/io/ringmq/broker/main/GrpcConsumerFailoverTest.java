@@ -72,9 +72,7 @@ class GrpcConsumerFailoverTest {
         RawConsumer holder = at(leader + 2, "kept");
         Message message = holder.await(holder.pushRequest("1")).get(0);
         assertEquals(List.of(), holder.receive(holder.pushRequest("2")));
-        Waiting.until(
-                "the next leader knows the holder",
-                () -> RawConsumer.hasRenewed(nodes, (leader + 1) % Nodes.FOUNDERS, 1));
+        Waiting.until("it is renewed", () -> RawConsumer.hasRenewed(nodes, (leader + 2) % Nodes.FOUNDERS));
         RawConsumer other = at(leader, "kept");
         CompletableFuture<List<Message>> poll = CompletableFuture.supplyAsync(
                 () -> other.receive(other.request().setLongPollingTimeout(millis(25_000))),

@@ -313,11 +313,11 @@ class GrpcConsumerTest {
             RawConsumer consumer = new RawConsumer(slow, "large");
             ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> call = unread(slow, consumer.pushRequest("1"));
             Waiting.until("it is popped", () -> consumer.offset().getStatus().getCode() == Code.OK);
-            Waiting.staysTrue(300, () -> slow.heartbeat("") == Code.OK && !RawConsumer.hasRenewed(fresh, 0, 1));
+            Waiting.staysTrue(300, () -> slow.heartbeat("") == Code.OK && !RawConsumer.hasRenewed(fresh, 0));
 
             call.request(Integer.MAX_VALUE);
 
-            Waiting.until("it is renewed", () -> RawConsumer.hasRenewed(fresh, 0, 1));
+            Waiting.until("it is renewed", () -> RawConsumer.hasRenewed(fresh, 0));
         }
     }
 

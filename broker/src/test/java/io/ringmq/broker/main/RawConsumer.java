@@ -93,13 +93,12 @@ record RawConsumer(RawClient client, String name, String ring) {
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
     }
 
-    /** Whether a node counts more for messages in flight than for so many without a holder. */
-    static boolean hasRenewed(Nodes nodes, int node, int inFlight) {
+    /** Whether a node has had messages renewed for a client. */
+    static boolean hasRenewed(Nodes nodes, int node) {
         return nodes.http(node, "/metrics")
                 .body()
                 .lines()
-                .filter(line -> line.startsWith("ringmq_budget_used_bytes") && line.contains("popped messages"))
-                .anyMatch(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 228 * inFlight + 300);
+                .anyMatch(line -> line.contains("\"renew_handles\"") && line.contains("\"ok\""));
     }
 
     static Duration millis(long ms) {

@@ -65,8 +65,8 @@ class PopOperationsTest {
         }
         Set<String> served = new TreeSet<>();
         for (String group : List.of("a", "b", "a", "b")) {
-            PopRequest one =
-                    new PopRequest(group, "t", PopRequest.ANY_QUEUE, 1, INVISIBLE_MS, 0, true, null, null, false, null);
+            PopRequest one = new PopRequest(
+                    group, "t", PopRequest.ANY_QUEUE, 1, INVISIBLE_MS, 0, true, null, null, false, null, "");
             Popped popped =
                     assertInstanceOf(Popped.class, call.run(pops.pop(), one).result());
             served.add(group + popped.batches().get(0).handout().queueId());
@@ -78,7 +78,18 @@ class PopOperationsTest {
         return call.run(
                 pops.pop(),
                 new PopRequest(
-                        "cg", "t", PopRequest.ANY_QUEUE, 32, INVISIBLE_MS, waitMs, true, null, null, inOrder, null));
+                        "cg",
+                        "t",
+                        PopRequest.ANY_QUEUE,
+                        32,
+                        INVISIBLE_MS,
+                        waitMs,
+                        true,
+                        null,
+                        null,
+                        inOrder,
+                        null,
+                        ""));
     }
 
     /** First deliveries before redeliveries. */

@@ -16,6 +16,8 @@ import io.ringmq.broker.pop.PopResult.Batch;
 import io.ringmq.broker.pop.PopResult.Popped;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.WireMessage;
@@ -47,10 +49,23 @@ class RenewalsTest {
     }
 
     private PopResult tryPop() {
+        return popAs("", 0).result();
+    }
+
+    private Told<PopResult> popAs(String holder, long waitMs) {
         return call.run(
-                        pops.pop(),
-                        new PopRequest("cg", "t", -1, 32, Renewal.FIRST_MS, 0, true, null, null, inOrder, null))
-                .result();
+                pops.pop(),
+                new PopRequest("cg", "t", -1, 32, Renewal.FIRST_MS, waitMs, true, null, null, inOrder, null, holder));
+    }
+
+    private Batch popAsConsumer() {
+        return assertInstanceOf(Popped.class, popAs(CONSUMER.id(), 0).result())
+                .batches()
+                .get(0);
+    }
+
+    private void assertNothingFor(String holder) {
+        assertEquals(PopResult.Empty.NO_MESSAGE, popAs(holder, 0).result());
     }
 
     private Batch pop() {
@@ -156,6 +171,93 @@ class RenewalsTest {
         liveFor(2 * SECOND_MS);
 
         assertEquals(2, pop().offsets().size());
+    }
+
+    @Test
+    void withoutARenewalOnlyTheirConsumerGetsThemAgainUnderTheSameReceipts() {
+        Batch batch = popAsConsumer();
+        call.run(pops.acknowledge(), receipt(batch, 0)).result();
+        liveFor(Renewal.FIRST_MS - SECOND_MS);
+        assertNothingFor(CONSUMER.id());
+
+        for (int i = 0; i < 2; i++) {
+            liveFor(600 * SECOND_MS);
+            assertHidden();
+            assertNothingFor("c2");
+            Batch again = popAsConsumer();
+            assertEquals(List.of(1L), again.offsets());
+            assertEquals(inOrder ? List.of(0) : List.of(), again.deliveries());
+            assertEquals("b", TestRing.text(MessageLayout.read(again.messages())));
+            assertEquals(batch.handout().popTimeMs(), again.handout().popTimeMs());
+            assertTrue(inOrder || batch.handout().equals(again.handout()));
+            assertNothingFor(CONSUMER.id());
+        }
+
+        call.run(pops.acknowledge(), receipt(batch, 1)).result();
+        assertEquals(0, leader.parts().pops().usage().messages.of("cg"));
+    }
+
+    @Test
+    void aLostAnswerIsRepeatedToAWaitingPopUntilItIsRenewed() {
+        Batch lost = popAsConsumer();
+        liveFor(Renewal.FIRST_MS - 5 * SECOND_MS);
+        Told<PopResult> waiting = popAs(CONSUMER.id(), 20 * SECOND_MS);
+        liveFor(8 * SECOND_MS);
+
+        Batch again = assertInstanceOf(Popped.class, waiting.result()).batches().get(0);
+        assertEquals(lost.handout(), again.handout());
+        renew(again).result();
+        liveFor(600 * SECOND_MS);
+        assertNothingFor(CONSUMER.id());
+    }
+
+    @Test
+    void theNextLeaderKeepsWhatWasNotRenewedForItsConsumer() {
+        Batch batch = popAsConsumer();
+        leader = leader.restarted("1s");
+        pops = at.of(leader).ring().feature(PopFeature.class);
+
+        liveFor(100 * SECOND_MS);
+
+        assertNothingFor("c2");
+        assertEquals(batch.handout(), popAsConsumer().handout());
+    }
+
+    @Test
+    void whatWasNotRenewedGoesToOthersWhenItsConsumerHasGone() {
+        popAsConsumer();
+        liveFor(100 * SECOND_MS);
+        leave();
+        leader.timer.advance(Releases.ABSENCE_MS + 2 * SECOND_MS);
+
+        assertEquals(2, pop().offsets().size());
+        assertNothingFor(CONSUMER.id());
+    }
+
+    @Test
+    void aReleaseThatOvertakesARepetitionWins() {
+        Batch batch = popAsConsumer();
+        liveFor(100 * SECOND_MS);
+        leader.beforeNextProposal(() -> leader.propose(
+                new PopCommand.Renew(batch.handout().batch(), inOrder, "c2", Renewal.UNCONFIRMED_MS, Renewal.LONGEST_MS)
+                        .toRecord()));
+
+        assertNothingFor(CONSUMER.id());
+    }
+
+    /** A leader of the second level would not repeat a lost answer. */
+    @Test
+    void atTheSecondLevelAPopNamesNoHolder() {
+        leader = TestRing.upgraded(null);
+        leader.propose(new FeatureLevel.Raise(FeatureLevel.SECOND).toRecord());
+        leader.createTopic("t", 1);
+        new Popping(leader).send("a");
+        pops = leader.ring().feature(PopFeature.class);
+        popAsConsumer();
+
+        liveFor(Renewal.FIRST_MS + SECOND_MS);
+
+        assertEquals(1, pop().offsets().size());
     }
 
     @Test
