@@ -22,9 +22,11 @@ final class ConsumerRpcs {
 
     private final Routes routes;
     private final ServedRings served;
+    private final OpenReceives open;
     private final GrpcRuntime runtime;
 
-    ConsumerRpcs(Routes routes, ServedRings served, GrpcRuntime runtime) {
+    ConsumerRpcs(Routes routes, ServedRings served, OpenReceives open, GrpcRuntime runtime) {
+        this.open = open;
         this.routes = routes;
         this.served = served;
         this.runtime = runtime;
@@ -41,18 +43,16 @@ final class ConsumerRpcs {
     }
 
     private void registerReceives(Rpcs rpcs) {
-        HandleRenewals renewals = new HandleRenewals(rpcs, served, runtime);
+        ReceiveAnswers answers = new ReceiveAnswers(rpcs, served, open, runtime);
         RingTask<ReceiveMessageRequest, ReceiveMessageResponse> task = rpcs.task(
                 MessagingServiceGrpc.getReceiveMessageMethod(),
                 request -> ConsumerRequests.reading(request.getGroup(), request.getMessageQueue()),
-                new Receives(runtime));
+                new Receives(open, runtime));
         rpcs.onNode(
                 MessagingServiceGrpc.getReceiveMessageMethod(),
                 (call, request, outcome) -> task.run(
                         call, ConsumerRequests.ring(request.getMessageQueue()), request, outcome.from(answer -> {
-                            if (request.getAutoRenew()) {
-                                renewals.answering(call, request, answer);
-                            }
+                            answers.follow(call, request, answer);
                             return answer;
                         })));
     }

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  *  was delivered in order as often as allowed  moved to the dead-letter topic
  *  has a body that cannot be decompressed      moved to the dead-letter topic
  *  does not fit into the answer                given back
- *  was popped for a call that has ended        given back
+ *  was popped for a call that has ended        given back, unless the consumer may have it from an earlier answer
  * </pre>
  */
 final class Delivery {
@@ -46,6 +46,9 @@ final class Delivery {
     private final List<Popped> messages = new ArrayList<>();
     private final Parcel parcel;
 
+    /** Whether the consumer may have the messages already. */
+    private final boolean isRepeated;
+
     /** @param deliveries how often it was popped in order before */
     private record Popped(WireMessage message, Receipt receipt, String handle, int deliveries) {}
 
@@ -54,9 +57,11 @@ final class Delivery {
             ReceiveMessageRequest request,
             PopRequest pop,
             PopResult.Popped result,
+            boolean isRepeated,
             ThrottledLog warnings) {
         this.call = call;
         this.pop = pop;
+        this.isRepeated = isRepeated;
         this.warnings = warnings;
         pops = call.feature(PopFeature.class);
         wanted = ConsumerRequests.wanted(request.getFilterExpression(), pop.topic());
@@ -89,8 +94,8 @@ final class Delivery {
     }
 
     private Optional<Consumer<Outcome<Done>>> packOrSettle(Popped one) {
-        if (call.isCancelled()) {
-            return Optional.of(settled -> giveBack(one, 0, settled));
+        if (!call.canBeAnswered()) {
+            return isRepeated ? Optional.empty() : Optional.of(settled -> giveBack(one, 0, settled));
         }
         if (!wanted.test(one.message)) {
             return Optional.of(settled -> call.run(pops.acknowledge(), one.receipt, settled));

@@ -37,6 +37,7 @@ final class GrpcClient implements ClientEndpoint {
     private volatile long heardMs;
     private volatile long calledMs;
     private volatile boolean closed;
+    private volatile boolean isSentAway;
 
     /**
      * What is known of a client on every node.
@@ -148,6 +149,15 @@ final class GrpcClient implements ClientEndpoint {
 
     void forget(Runnable task) {
         onClose.remove(task);
+    }
+
+    /** It is about to be closed by this node, and still reads the answers to its calls. */
+    void sendAway() {
+        isSentAway = true;
+    }
+
+    boolean isSentAway() {
+        return isSentAway;
     }
 
     /** For {@link Clients}. */

@@ -21,6 +21,10 @@ public final class GrpcService implements AutoCloseable {
     static final long CUT_OFF_MS = 3_000;
 
     private static final long LOOK_MS = 500;
+
+    /** From the start of a stop, for the pops that are under way and for what follows from their answers. */
+    private static final long RECEIVES_MS = 5_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(GrpcService.class);
 
     private final ServedRings served;
@@ -30,6 +34,7 @@ public final class GrpcService implements AutoCloseable {
     private final Rpcs rpcs;
     private final Presence presence;
     private final RelayServer relayed;
+    private final OpenReceives receives = new OpenReceives();
     private Timer.@Nullable Timeout looks;
     private long servingMs;
     private boolean turnsAway;
@@ -44,13 +49,13 @@ public final class GrpcService implements AutoCloseable {
         Routes routes = new Routes(served, runtime);
         RelayClient relay = new RelayClient(routes, runtime);
         rpcs = new Rpcs(new Rings(served, relay, runtime), clients, runtime);
-        new ConsumerRpcs(routes, served, runtime).register(rpcs);
+        new ConsumerRpcs(routes, served, receives, runtime).register(rpcs);
         presence = new Presence(rpcs, routes, relay, served, runtime);
         new RouteRpcs(rpcs, routes, presence).register(rpcs);
         new SendRpcs(rpcs, routes, presence, runtime.random()).register(rpcs);
         ProducerRpcs.register(rpcs);
         new ClientRpcs(rpcs, clients, presence, runtime).register(rpcs);
-        relayed = new RelayServer(rpcs, clients, relay, runtime);
+        relayed = new RelayServer(rpcs, clients, relay, receives, runtime);
     }
 
     /** Opens the port, and takes the calls that other nodes pass on. */
@@ -91,17 +96,26 @@ public final class GrpcService implements AutoCloseable {
         port.turnAway();
         clients.all().filter(GrpcClient::isDirect).forEach(client -> {
             var unused = client.commands().send(reconnect, 0);
-            clients.close(client);
+            sendAway(client);
         });
+    }
+
+    private void sendAway(GrpcClient client) {
+        client.sendAway();
+        clients.close(client);
     }
 
     /** Sends the clients to other nodes and closes the port. Blocks for a bounded time. Idempotent. */
     public void leave() {
+        long untilMs = runtime.nowMs() + (receives.refuse() ? RECEIVES_MS : 0);
         synchronized (this) {
             leaves = true;
             turnAway();
         }
+        // Ends the long polls that other nodes have passed on.
+        clients.all().forEach(this::sendAway);
         port.close();
+        receives.awaitNone(runtime.uptimeMs(), untilMs);
     }
 
     /** Reports the figures of the service. */

@@ -7,6 +7,7 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Status;
 import io.ringmq.broker.feature.Outcome;
+import io.ringmq.broker.feature.Refusal;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopRequest;
 import io.ringmq.broker.pop.PopResult;
@@ -28,11 +29,13 @@ final class Receives implements Handler<RingCall, ReceiveMessageRequest, Receive
     private static final List<ReceiveMessageResponse> NOTHING =
             List.of(status(Statuses.of(Code.MESSAGE_NOT_FOUND, "no new message")));
 
+    private final OpenReceives open;
     private final Clock clock;
     private final ThrottledLog unordered;
     private final ThrottledLog withheld;
 
-    Receives(GrpcRuntime runtime) {
+    Receives(OpenReceives open, GrpcRuntime runtime) {
+        this.open = open;
         clock = runtime.clock();
         unordered = new ThrottledLog(LOG, runtime.uptimeMs());
         withheld = new ThrottledLog(LOG, runtime.uptimeMs());
@@ -46,14 +49,46 @@ final class Receives implements Handler<RingCall, ReceiveMessageRequest, Receive
             pops.requireSecondLevel();
         }
         warnIfUnordered(call.view(), pop);
-        Outcome<PopResult> popped = outcome.after(result -> {
-            if (result instanceof PopResult.Popped some) {
-                new Delivery(call, request, pop, some, withheld).start(outcome.from(this::responses));
-            } else {
-                outcome.done(NOTHING);
-            }
+        if (open.admit()) {
+            call.outlastClient();
+            Repeats.once(
+                    answering(call, request, pop, open.ending(outcome)),
+                    again -> call.runOnWorker(pops.pop(), pop, again));
+        } else {
+            outcome.done(NOTHING);
+        }
+    }
+
+    private Outcome<PopResult> answering(
+            RingCall call,
+            ReceiveMessageRequest request,
+            PopRequest pop,
+            Outcome<List<ReceiveMessageResponse>> outcome) {
+        Outcome<PopResult.Popped> delivering = outcome.after(some -> {
+            boolean isRepeated = request.getAutoRenew()
+                    && Renewal.mayBeRepeated(some.batches().get(0).handout(), clock.millis());
+            new Delivery(call, request, pop, some, isRepeated, withheld).start(outcome.from(this::responses));
         });
-        Repeats.once(popped, again -> call.runOnWorker(pops.pop(), pop, again));
+        return new Outcome.Step<>(outcome) {
+            @Override
+            public void done(PopResult result) {
+                if (result instanceof PopResult.Popped some) {
+                    delivering.done(some);
+                } else {
+                    outcome.done(NOTHING);
+                }
+            }
+
+            /** A client that is sent away would pause after an error. */
+            @Override
+            public void refused(Refusal refusal) {
+                if (call.client().isOpen()) {
+                    outcome.refused(refusal);
+                } else {
+                    outcome.done(NOTHING);
+                }
+            }
+        };
     }
 
     /** Simple consumers go round the queues of the route, and expect the messages of any. Only ordered ones are assigned a queue. */

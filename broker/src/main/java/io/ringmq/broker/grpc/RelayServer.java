@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.MessageLite;
 import io.ringmq.broker.feature.Outcome;
@@ -23,9 +24,11 @@ final class RelayServer implements ServedRings.Relayed {
     private final Rpcs rpcs;
     private final Clients clients;
     private final RelayClient outgoing;
+    private final OpenReceives receives;
     private final GrpcRuntime runtime;
 
-    RelayServer(Rpcs rpcs, Clients clients, RelayClient outgoing, GrpcRuntime runtime) {
+    RelayServer(Rpcs rpcs, Clients clients, RelayClient outgoing, OpenReceives receives, GrpcRuntime runtime) {
+        this.receives = receives;
         this.rpcs = rpcs;
         this.clients = clients;
         this.outgoing = outgoing;
@@ -37,7 +40,10 @@ final class RelayServer implements ServedRings.Relayed {
         String name = RelayWire.task(request);
         String key = RelayWire.client(request);
         RingTask<?, ?> task = rpcs.find(name);
-        if (task != null) {
+        if (receives.areRefused()
+                && name.equals(MessagingServiceGrpc.getReceiveMessageMethod().getBareMethodName())) {
+            throw new RefusedException(Reason.UNAVAILABLE, "this node stops; ask another replica");
+        } else if (task != null) {
             run(ring, task, key, request, responder);
         } else if (name.equals(RelayWire.GOODBYE)) {
             Optional.ofNullable(clients.known(responder.connection(), key)).ifPresent(clients::close);

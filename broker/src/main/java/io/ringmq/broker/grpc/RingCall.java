@@ -27,6 +27,7 @@ final class RingCall implements Call {
     private final String name;
     private final GrpcRuntime runtime;
     private final Runnable waits;
+    private volatile boolean outlastsClient;
 
     /** @param waits hears that the call has become a long poll */
     RingCall(GrpcCall call, ServedRing ring, Caller caller, String name, GrpcRuntime runtime, Runnable waits) {
@@ -63,6 +64,21 @@ final class RingCall implements Call {
     /** Whether nobody waits for the answer any more. */
     boolean isCancelled() {
         return call.carrier().isCancelled() || !call.client().isOpen();
+    }
+
+    /** Whether an answer may still reach the client, as it does after this node has sent the client away. */
+    boolean canBeAnswered() {
+        return !call.carrier().isCancelled()
+                && (call.client().isOpen() || call.client().isSentAway());
+    }
+
+    /** Its operation has an outcome also when the client leaves, so nothing else is to answer its long poll. */
+    void outlastClient() {
+        outlastsClient = true;
+    }
+
+    boolean outlastsClient() {
+        return outlastsClient;
     }
 
     /** Runs an operation that never blocks. While the ring has no leader it is repeated, until the deadline is near. */

@@ -16,6 +16,7 @@ import io.ringmq.server.access.Caller;
 import io.ringmq.server.access.Rights;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class TaskRun<Q extends MessageLite, A extends MessageLite> implements Out
     private final long startNanos;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile @Nullable Admission admission;
+    private volatile @Nullable RingCall running;
     private volatile @Nullable Runnable abandon;
 
     TaskRun(GrpcCall call, ServedRing ring, RingTask<Q, A> task, Q request, Outcome<List<A>> outcome) {
@@ -57,7 +59,9 @@ final class TaskRun<Q extends MessageLite, A extends MessageLite> implements Out
                 return;
             }
             call.client().profile().usesRing(ring.name());
-            task.handler().run(new RingCall(call, ring, caller, task.name(), runtime, this::waits), request, this);
+            RingCall admitted = new RingCall(call, ring, caller, task.name(), runtime, this::waits);
+            running = admitted;
+            task.handler().run(admitted, request, this);
         } catch (RuntimeException e) {
             failed(e);
         } finally {
@@ -96,13 +100,18 @@ final class TaskRun<Q extends MessageLite, A extends MessageLite> implements Out
     /** Features drop the long polls of a client that has left, whose connection may still wait for their answers. */
     private void waits() {
         if (abandon == null) {
-            Runnable empty =
-                    () -> refused(new Refusal(Reason.NOT_FOUND, "no message, and the client or its node leaves"));
+            Runnable empty = this::clientLeft;
             abandon = empty;
             call.client().whenClosed(empty);
             if (ended.get()) {
                 call.client().forget(empty);
             }
+        }
+    }
+
+    private void clientLeft() {
+        if (!Objects.requireNonNull(running).outlastsClient()) {
+            refused(new Refusal(Reason.NOT_FOUND, "no message, and the client or its node leaves"));
         }
     }
 

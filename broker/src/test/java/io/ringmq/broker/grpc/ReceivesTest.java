@@ -78,7 +78,7 @@ class ReceivesTest {
                 responses -> answer.complete(summary(responses)),
                 status -> answer.complete(List.of(status.getCode().name())));
         try {
-            new Receives(runtime).run(call, request.build(), outcome);
+            new Receives(new OpenReceives(), runtime).run(call, request.build(), outcome);
         } catch (RefusedException e) {
             outcome.failed(e);
         }

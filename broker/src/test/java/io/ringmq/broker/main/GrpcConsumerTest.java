@@ -321,6 +321,21 @@ class GrpcConsumerTest {
         }
     }
 
+    @Test
+    void theMessagesOfAnAnswerThatIsCutShortAreGivenBack() {
+        RawConsumer consumer = consumer("cut", false);
+        RawConsumer.send(nodes, "cut", 0, new byte[4 << 20], Map.of());
+        try (RawClient slow = RawClient.of(nodes, 0)) {
+            ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> call = unread(slow, consumer.request());
+            Waiting.until("it is popped", () -> consumer.offset().getStatus().getCode() == Code.OK);
+            Waiting.staysTrue(100, () -> consumer.receive(consumer.request()).isEmpty());
+
+            call.cancel("the application ends", null);
+
+            assertEquals(1, consumer.await(consumer.request()).size());
+        }
+    }
+
     private static ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> unread(
             RawClient reader, ReceiveMessageRequest.Builder request) {
         ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> call =

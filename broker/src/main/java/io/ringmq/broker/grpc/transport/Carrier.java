@@ -40,6 +40,11 @@ public interface Carrier {
         return false;
     }
 
+    /** Whether the call has ended before its whole answer was written, so that the client has none. */
+    default boolean isLost() {
+        return false;
+    }
+
     /** A ring has believed the call's signature. */
     default void authenticated() {}
 }

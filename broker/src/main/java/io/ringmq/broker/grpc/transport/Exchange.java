@@ -313,6 +313,11 @@ public final class Exchange implements Carrier {
     }
 
     @Override
+    public boolean isLost() {
+        return isEnded && !isWritten;
+    }
+
+    @Override
     public void authenticated() {
         connection.authenticated();
     }
