@@ -22,6 +22,8 @@ import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.server.access.Right;
 import io.ringmq.server.access.Rights;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +48,9 @@ final class Presence {
     private static final long MAX_INTERVAL_MS = 12_000;
 
     private static final long PATIENCE_MS = 3_000;
+
+    /** Routes for one announcement; each may be a request to the nameservers. */
+    static final int MAX_LOOKUPS = 32;
 
     /** Ordinal of release 5.0.0, as which tools show these clients. */
     private static final int VERSION = 413;
@@ -190,10 +195,17 @@ final class Presence {
             }
         };
         rings.forEach(tell);
-        topics(settings)
+        toLookUp(settings, runtime.random().nextInt())
                 .forEach(topic -> routes.recent(
                         topic,
                         Outcome.of(route -> route.parts().forEach(part -> tell.accept(part.ring())), why -> {})));
+    }
+
+    /** Other topics each time, if there are many. The rings that they lead to are kept in the client's profile. */
+    static List<String> toLookUp(Settings settings, int random) {
+        List<String> topics = new ArrayList<>(topics(settings).toList());
+        Collections.rotate(topics, random);
+        return topics.subList(0, Math.min(topics.size(), MAX_LOOKUPS));
     }
 
     private void joinAll(RingCall call, Settings settings, Outcome<List<Status>> outcome) {
