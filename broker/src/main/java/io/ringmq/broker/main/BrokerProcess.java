@@ -38,6 +38,7 @@ import io.ringmq.remoting.transport.EventLoops;
 import io.ringmq.remoting.transport.RemotingClient;
 import io.ringmq.remoting.transport.ServerTls;
 import io.ringmq.server.admin.AdminKey;
+import io.ringmq.server.http.HttpResponse;
 import io.ringmq.server.http.HttpServer;
 import io.ringmq.server.http.Monitoring;
 import java.io.IOException;
@@ -50,6 +51,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -155,11 +157,11 @@ public final class BrokerProcess implements AutoCloseable {
         serve(http, monitor);
         Services services = new Services(timer, monitor, remoting, space, maintenance, admin, tls, served);
         openRings(new RingHosting(config, data, host, loops, services));
-        if (config.network().grpcPort().isPresent()) {
-            leaveGrpc = NodeGrpc.open(config, services, loops, closing);
-        }
         if (http != null) {
             serve(http, closing.add(NodeConsole.open(config, toMembers(remoting), admin, access)), timer);
+        }
+        if (config.network().grpcPort().isPresent()) {
+            leaveGrpc = NodeGrpc.open(config, services, loops, closing);
         }
         retain(data, timer, executor);
         scrub(scrubber);
@@ -222,6 +224,10 @@ public final class BrokerProcess implements AutoCloseable {
     private void serve(@Nullable HttpServer http, NodeMonitor monitor) {
         if (http != null) {
             closing.add(Monitoring.serve(http, monitor));
+            // Until the console takes the path.
+            http.route(
+                    "/",
+                    any -> CompletableFuture.completedFuture(HttpResponse.text(503, "this node starts; ask again")));
             LOG.info("HTTP on port {}", http.start());
         }
     }

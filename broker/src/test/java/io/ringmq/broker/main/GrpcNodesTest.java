@@ -14,8 +14,10 @@ import com.google.common.util.concurrent.Futures;
 import io.grpc.StatusRuntimeException;
 import io.ringmq.raft.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,6 +91,64 @@ class GrpcNodesTest {
 
                 Waiting.until("a send is refused", () -> sends.stream().anyMatch(GrpcNodesTest::isRefusedAsTooMuch));
             }
+        }
+    }
+
+    /** The message comes while the follower's last pop still waits at the leader. */
+    @Test
+    @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
+    void aNodeThatStopsDeliversWhatIsPoppedForItsClients(@TempDir Path dir) {
+        try (Nodes nodes = new Nodes(dir).withGrpc().startAll()) {
+            RawConsumer.create(nodes, "last", 1, false, 16);
+            int leader = nodes.awaitLeader(0);
+            int follower = (leader + 1) % Nodes.FOUNDERS;
+            try (RawClient leaving = RawClient.of(nodes, follower);
+                    RawClient staying = RawClient.of(nodes, leader)) {
+                RawTelemetry stream = leaving.telemetry().as(RawTelemetry.consumer("last", "last"));
+                RawConsumer first = new RawConsumer(leaving, "last");
+                RawConsumer.send(nodes, "last", "warm");
+                first.await(first.request());
+                CompletableFuture<List<Message>> poll = CompletableFuture.supplyAsync(
+                        () -> first.receive(first.request().setLongPollingTimeout(RawConsumer.millis(25_000))),
+                        task -> new Thread(task).start());
+                Waiting.staysTrue(300, () -> !poll.isDone());
+
+                CompletableFuture<Void> stop =
+                        CompletableFuture.runAsync(() -> nodes.stop(follower), task -> new Thread(task).start());
+                assertTrue(stream.next().hasReconnectEndpointsCommand());
+                assertEquals(
+                        Code.OK, staying.send(message("last", "a")).getStatus().getCode());
+                stop.join();
+
+                RawConsumer second = new RawConsumer(staying, "last");
+                List<Message> got = poll.join().isEmpty() ? second.await(second.request()) : poll.join();
+                assertEquals(1, got.get(0).getSystemProperties().getDeliveryAttempt());
+            }
+        }
+    }
+
+    @Test
+    void theConsoleOfANodeThatStartsIsNeverMissing(@TempDir Path dir) {
+        try (Nodes nodes = new Nodes(dir).withGrpc()) {
+            CompletableFuture<Nodes> start =
+                    CompletableFuture.supplyAsync(nodes::startAlone, task -> new Thread(task).start());
+            Set<Integer> statuses = new HashSet<>();
+            Waiting.until("the node has started", () -> {
+                statuses.add(consoleStatus(nodes));
+                return start.isDone();
+            });
+            start.join();
+
+            assertFalse(statuses.contains(404));
+            assertEquals(200, consoleStatus(nodes));
+        }
+    }
+
+    private static int consoleStatus(Nodes nodes) {
+        try {
+            return nodes.http(0, "/api/v1/rings").status();
+        } catch (UncheckedIOException notListening) {
+            return 0;
         }
     }
 
