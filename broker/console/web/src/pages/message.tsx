@@ -72,14 +72,15 @@ const yesOrNo = (value: boolean | null) =>
   value === null ? t("unknown") : <Badge tone={value ? "good" : "warn"}>{t(value ? "Yes" : "No")}</Badge>;
 
 function Place({ message, logIndex, term, replicas }: Located) {
+  const inLog = Number(logIndex) !== 0;
   return (
     <Card title={t("Where it lies")}>
       <Facts
         items={[
           [t("Ring"), message.ring],
           [t("Log position"), message.position],
-          [t("Log entry"), plain(logIndex)],
-          [t("Term"), plain(term)],
+          [t("Log entry"), inLog ? plain(logIndex) : "–"],
+          [t("Term"), inLog ? plain(term) : "–"],
         ]}
       />
       <Table<Located["replicas"][number]>

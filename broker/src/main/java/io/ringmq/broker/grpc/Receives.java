@@ -96,9 +96,13 @@ final class Receives implements Handler<RingCall, ReceiveMessageRequest, Receive
         String group = Names.group(request.getGroup());
         GroupConfig config = call.view().group(group);
         boolean inOrder = config != null && config.orderly();
+        String topic = Names.consumed(request.getMessageQueue().getTopic());
+        // These clients cannot say where a new group starts, and the end of a compacted topic is of little use without
+        // its keys.
+        boolean fromOldest = call.view().isCompacted(topic);
         return new PopRequest(
                 group,
-                Names.consumed(request.getMessageQueue().getTopic()),
+                topic,
                 inOrder && request.getAutoRenew() ? request.getMessageQueue().getId() : PopRequest.ANY_QUEUE,
                 ConsumerRequests.batchSize(request.getBatchSize()),
                 request.getAutoRenew()
@@ -106,7 +110,7 @@ final class Receives implements Handler<RingCall, ReceiveMessageRequest, Receive
                         : ConsumerRequests.invisibleMs(request.getInvisibleDuration(), 1),
                 ConsumerRequests.waitMs(
                         request.hasLongPollingTimeout() ? request.getLongPollingTimeout() : null, call.remainingMs()),
-                false,
+                fromOldest,
                 ConsumerRequests.filterType(request.getFilterExpression()),
                 request.getFilterExpression().getExpression(),
                 inOrder,

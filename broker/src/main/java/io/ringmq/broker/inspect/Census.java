@@ -295,7 +295,7 @@ final class Census {
                 committed < 0 ? null : committed,
                 lag.messages(),
                 lag.messages() == 0 ? Long.valueOf(0) : ageMs(topic, lag),
-                committed >= 0 && committed < lag.minOffset());
+                committed >= 0 && committed < lag.minOffset() && !view.isCompacted(topic));
     }
 
     private @Nullable Long ageMs(String topic, Lag lag) {

@@ -2,7 +2,7 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.DeadLetterMarks;
-import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.console.inspect.Message;
 import io.ringmq.console.inspect.Queries.BrowseQuery;
@@ -39,10 +39,11 @@ final class MessageBrowser {
 
     private final String ring;
     private final CommitLog log;
-    private final RingView view;
+    private final SharedState view;
     private final StoredMessages stored;
 
-    private record Head(int queue, QueueEntry entry) {}
+    /** Where a message is. It is read when its turn comes: the rows of all queues would not fit into memory. */
+    private record Head(int queue, long offset, long position) {}
 
     /** Tells of the messages of one answer whether they are handled, if they are dead letters. */
     private final class Marks {
@@ -68,7 +69,7 @@ final class MessageBrowser {
         }
     }
 
-    MessageBrowser(String ring, CommitLog log, RingView view, StoredMessages stored) {
+    MessageBrowser(String ring, CommitLog log, SharedState view, StoredMessages stored) {
         this.ring = ring;
         this.log = log;
         this.view = view;
@@ -84,7 +85,7 @@ final class MessageBrowser {
         int queues = Census.existing(view, query.topic()).queues();
         // Taken first: what is applied while the queues are read could be seen in one and missed in another.
         long end = appliedEnd();
-        Comparator<Head> order = Comparator.comparingLong(head -> head.entry().physicalOffset());
+        Comparator<Head> order = Comparator.comparingLong(Head::position);
         Queue<Head> heads = new PriorityQueue<>(query.newest() ? order.reversed() : order);
         Marks marks = new Marks(query.topic());
         boolean skips = onlyOpen && !query.newest() && TopicNames.isDeadLetter(query.topic());
@@ -93,15 +94,15 @@ final class MessageBrowser {
             head(query, queue, skips ? marks.of(queue).nextOpen(first) : first, end)
                     .ifPresent(heads::add);
         }
-        List<QueueEntry> entries = new ArrayList<>();
-        while (!heads.isEmpty() && entries.size() <= query.limit()) {
+        List<Head> chosen = new ArrayList<>();
+        while (!heads.isEmpty() && chosen.size() <= query.limit()) {
             Head head = heads.remove();
-            entries.add(head.entry());
-            long next = head.entry().queueOffset() + (query.newest() ? -1 : 1);
+            chosen.add(head);
+            long next = head.offset() + (query.newest() ? -1 : 1);
             head(query, head.queue(), skips ? marks.of(head.queue()).nextOpen(next) : next, end)
                     .ifPresent(heads::add);
         }
-        return marks.on(read(entries, query.limit(), query.bodyBytes(), end));
+        return marks.on(read(query.topic(), chosen, query.limit(), query.bodyBytes(), end));
     }
 
     private long appliedEnd() {
@@ -117,28 +118,24 @@ final class MessageBrowser {
         return query.after() < 0 ? byTime : Math.max(byTime, firstBehind(query.topic(), queue, query.after()));
     }
 
-    /** A binary search that tries the end of the queue first, where a tail finds its answer. */
+    /** Tries the end of the queue first, where a tail finds its answer. */
     private long firstBehind(String topic, int queue, long position) {
-        long low = view.minOffset(topic, queue);
-        long high = view.maxOffset(topic, queue);
-        for (long probe = high - 1; low < high; probe = (low + high) >>> 1) {
-            List<QueueEntry> entry = view.read(topic, queue, probe, 1);
-            if (entry.isEmpty() || entry.get(0).physicalOffset() <= position) {
-                low = probe + 1;
-            } else {
-                high = probe;
-            }
-        }
-        return low;
+        long maxOffset = view.maxOffset(topic, queue);
+        QueueEntry last = view.lastBefore(topic, queue, maxOffset);
+        return last == null || last.physicalOffset() <= position
+                ? maxOffset
+                : view.firstFrom(topic, queue, position + 1);
     }
 
+    /** The message at an offset, or in a gap the next one in the direction of the query. */
     private Optional<Head> head(BrowseQuery query, int queue, long offset, long end) {
-        return view.read(query.topic(), queue, offset, 1).stream()
-                .filter(entry -> entry.physicalOffset() > query.after()
+        Optional<QueueEntry> next = query.newest()
+                ? Optional.ofNullable(view.lastBefore(query.topic(), queue, offset + 1))
+                : view.read(query.topic(), queue, offset, 1).stream().findFirst();
+        return next.filter(entry -> entry.physicalOffset() > query.after()
                         && entry.physicalOffset() <= end
                         && entry.storeTimestampMs() <= query.toMs())
-                .map(entry -> new Head(queue, entry))
-                .findFirst();
+                .map(entry -> new Head(queue, entry.queueOffset(), entry.physicalOffset()));
     }
 
     Found queue(QueueQuery query) {
@@ -148,42 +145,54 @@ final class MessageBrowser {
                     ResponseCode.QUERY_NOT_FOUND, "topic " + query.topic() + " has no queue " + query.queueId());
         }
         long from = Math.max(query.offset(), view.minOffset(query.topic(), query.queueId()));
+        List<Head> chosen = new ArrayList<>();
+        while (chosen.size() <= query.limit()) {
+            List<QueueEntry> entries =
+                    view.read(query.topic(), query.queueId(), from, query.limit() + 1 - chosen.size());
+            if (entries.isEmpty()) {
+                break;
+            }
+            entries.forEach(
+                    entry -> chosen.add(new Head(query.queueId(), entry.queueOffset(), entry.physicalOffset())));
+            from = entries.get(entries.size() - 1).queueOffset() + 1;
+        }
         return new Marks(query.topic())
-                .on(read(
-                        view.read(query.topic(), query.queueId(), from, query.limit() + 1),
-                        query.limit(),
-                        Message.PREVIEW_BYTES,
-                        appliedEnd()));
+                .on(read(query.topic(), chosen, query.limit(), Message.PREVIEW_BYTES, appliedEnd()));
     }
 
-    private Found read(List<QueueEntry> entries, int limit, int bodyBytes, long end) {
+    /** Leaves out what retention or compaction has removed meanwhile. */
+    private Found read(String topic, List<Head> chosen, int limit, int bodyBytes, long end) {
         List<Message> messages = new ArrayList<>();
         long bytes = 0;
-        while (messages.size() < Math.min(limit, entries.size()) && bytes < MAX_BYTES) {
-            QueueEntry entry = entries.get(messages.size());
-            Message message = Message.of(ring, MessageLayout.read(stored.read(List.of(entry))), bodyBytes);
-            messages.add(message);
-            bytes += Math.max(entry.sizeBytes(), message.body().base64().length());
+        int next = 0;
+        while (next < chosen.size() && messages.size() < limit && bytes < MAX_BYTES) {
+            Head head = chosen.get(next++);
+            ByteBuffer found = stored.inQueue(topic, head.queue(), head.offset());
+            if (found != null) {
+                int sizeBytes = found.remaining();
+                Message message = Message.of(ring, MessageLayout.read(found), bodyBytes);
+                messages.add(message);
+                bytes += Math.max(sizeBytes, message.body().base64().length());
+            }
         }
         messages.sort(Comparator.comparingLong(Message::position));
-        return new Found(messages, messages.size() < entries.size(), end);
+        return new Found(messages, next < chosen.size(), end);
     }
 
     /** Rights are checked for the topic that the query names, so a message of another one is not found. */
     Logged locate(MessageQuery query) {
-        ByteBuffer bytes = stored.at(query.position());
+        ByteBuffer bytes = stored.at(query.topic(), query.position());
         WireMessage message = bytes == null ? null : MessageLayout.read(bytes);
         Frame frame = bytes == null ? null : log.frameContaining(query.position());
         if (message == null
-                || frame == null
                 || !(query.topic().equals(message.topic()) || query.topic().equals(destination(message)))) {
             throw new CommandException(
                     ResponseCode.QUERY_NOT_FOUND, "no message of " + query.topic() + " starts at " + query.position());
         }
         return new Logged(
                 new Marks(message.topic()).on(Message.of(ring, message, query.bodyBytes())),
-                frame.index(),
-                frame.term());
+                frame == null ? Logged.NO_ENTRY : frame.index(),
+                frame == null ? 0 : frame.term());
     }
 
     /** The topic that a message is for, also while it waits at a delay level. */

@@ -94,8 +94,9 @@ public final class LookupFeature implements Feature {
 
     /** VIEW_MESSAGE_BY_ID (33): one message by its physical offset, which is part of its id and the same on every replica. */
     private void byId(Command request, Responder responder) {
-        long physicalOffset = ViewMessageHeader.parse(request).physicalOffset();
-        ByteBuffer message = stored.at(physicalOffset);
+        ViewMessageHeader header = ViewMessageHeader.parse(request);
+        long physicalOffset = header.physicalOffset();
+        ByteBuffer message = stored.at(header.topic(), physicalOffset);
         if (message == null) {
             throw new CommandException(
                     ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + physicalOffset);

@@ -1,15 +1,17 @@
 package io.ringmq.broker.lookup;
 
 import io.ringmq.broker.message.StoredMessages;
-import io.ringmq.broker.state.KeyView;
+import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.header.QueryHeaders.QueryMessageHeader;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.store.key.KeyPosition;
+import io.ringmq.store.queue.QueueEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One search for messages by a key: looks positions up in the index, reads what is there and keeps what has the key. */
@@ -21,16 +23,16 @@ final class MessageSearch {
     private static final int MAX_READS = 256;
 
     private final QueryMessageHeader query;
-    private final KeyView keys;
+    private final RingView view;
     private final StoredMessages stored;
     private final List<ByteBuffer> found = new ArrayList<>();
     private int bytes;
     private int reads;
     private long beforeOffset = Long.MAX_VALUE;
 
-    MessageSearch(QueryMessageHeader query, KeyView keys, StoredMessages stored) {
+    MessageSearch(QueryMessageHeader query, RingView view, StoredMessages stored) {
         this.query = query;
-        this.keys = keys;
+        this.view = view;
         this.stored = stored;
     }
 
@@ -49,11 +51,23 @@ final class MessageSearch {
             boolean more = positions.size() == max && reads < MAX_READS;
             positions = more ? next(max) : List.of();
         }
+        addRow(max);
         return found;
     }
 
+    /** The index of keys ends where the log does; a compacted topic has the key's last message beyond that. */
+    private void addRow(int max) {
+        QueueEntry row = query.uniqueKey() ? null : view.rowOf(query.topic(), query.key());
+        if (row != null
+                && row.physicalOffset() < beforeOffset
+                && row.storeTimestampMs() >= query.beginTimestampMs()
+                && row.storeTimestampMs() <= query.endTimestampMs()) {
+            take(Objects.requireNonNull(row.row()), max);
+        }
+    }
+
     private List<KeyPosition> next(int max) {
-        return keys.messagesWithKey(
+        return view.messagesWithKey(
                 query.topic(), query.key(), query.beginTimestampMs(), query.endTimestampMs(), beforeOffset, max);
     }
 

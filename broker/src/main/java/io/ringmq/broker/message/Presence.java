@@ -46,7 +46,7 @@ record Presence(RingView view, StoredMessages.Waiting timers) {
 
     /** The log does not tell queue offsets; the queue index does, whose physical offsets ascend. */
     private long queueOffset(String topic, int queueId, long physicalOffset) {
-        long low = view.minOffset(topic, queueId);
+        long low = view.firstInLog(topic, queueId);
         long high = view.maxOffset(topic, queueId) - 1;
         while (low <= high) {
             long middle = (low + high) >>> 1;

@@ -8,6 +8,7 @@ import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CorruptLogException;
 import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameType;
+import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.RecordCheck;
 import io.ringmq.store.record.RecordFormat;
@@ -19,13 +20,18 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads messages out of the log, with the offsets stamped in that they got when they were applied. Each is verified against
  * the checksum of its record; one that is damaged is repaired from another replica and read again. Thread-safe. Calls wait
- * for the disk, and up to three seconds for a repair, so they are not for event loops.
+ * for the disk, and up to three seconds for a repair, so they are not for event loops. The entry of a row brings its
+ * message along.
  */
 public final class StoredMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredMessages.class);
+
     /**
      * Bytes between two messages up to which they are read in one go: the headers of a record and of a frame, but not
      * other queues' messages of any size.
@@ -72,8 +78,8 @@ public final class StoredMessages {
     /**
      * The messages one after the other in wire layout, as the body of a pull answer; the first is at index 0.
      *
-     * @throws io.ringmq.store.commitlog.OffsetRemovedException if retention deleted one since its entry was read; the
-     *     queue's min offset is behind it then
+     * @throws OffsetRemovedException if retention deleted one since its entry was read; the
+     *     queue's first offset in the log is behind it then
      * @throws DamagedMessageException if there is no sound copy of one for now
      */
     public ByteBuffer read(List<QueueEntry> entries) {
@@ -91,6 +97,12 @@ public final class StoredMessages {
         body.position(RecordFormat.HEADER_BYTES);
         int from = 0;
         while (from < entries.size()) {
+            ByteBuffer row = entries.get(from).row();
+            if (row != null) {
+                body.put(row.duplicate());
+                from++;
+                continue;
+            }
             int to = endOfRun(entries, from, body.remaining());
             List<QueueEntry> run = entries.subList(from, to);
             try {
@@ -176,6 +188,33 @@ public final class StoredMessages {
         return null;
     }
 
+    /**
+     * As {@link #at(long)}, and if the log has lost that place, the row of a compacted topic whose message began there.
+     *
+     * @param topic where to look for a row; null if the caller does not know it
+     */
+    public @Nullable ByteBuffer at(@Nullable String topic, long physicalOffset) {
+        ByteBuffer logged = at(physicalOffset);
+        QueueEntry row = logged == null && topic != null ? view.rowAt(topic, physicalOffset) : null;
+        return row == null ? logged : row.row();
+    }
+
+    /**
+     * The message at an offset of a queue, in wire layout; null if retention or compaction has removed it.
+     *
+     * @throws DamagedMessageException if there is no sound copy of it for now
+     */
+    public @Nullable ByteBuffer inQueue(String topic, int queueId, long offset) {
+        while (true) {
+            List<QueueEntry> entry = view.read(topic, queueId, offset, 1);
+            try {
+                return entry.isEmpty() || entry.get(0).queueOffset() != offset ? null : read(entry);
+            } catch (OffsetRemovedException e) {
+                LOG.debug("message {} in queue {} of {} has just left the log", offset, queueId, topic, e);
+            }
+        }
+    }
+
     private @Nullable ByteBuffer present(ByteBuffer payload, boolean timed, long physicalOffset) {
         long dueMs = timed ? payload.getLong(DUE_POSITION) : 0;
         payload.position(timed ? RecordType.TIMED_MESSAGE_POSITION : 0);
@@ -205,7 +244,10 @@ public final class StoredMessages {
 
     private static boolean isNear(List<QueueEntry> entries, int index) {
         long gap = gapBefore(entries, index);
-        return gap >= 0 && gap <= MAX_GAP_BYTES;
+        return gap >= 0
+                && gap <= MAX_GAP_BYTES
+                && !entries.get(index - 1).isRow()
+                && !entries.get(index).isRow();
     }
 
     private static long span(QueueEntry first, QueueEntry last) {

@@ -26,13 +26,13 @@ public final class GroupStarts {
     private GroupStarts() {}
 
     /**
-     * Whether a queue still has its first message, and that one is recent. A newcomer starts at 0 there, whatever it says; stock
+     * Whether the log still has the first message of a queue, and that one is recent. A newcomer starts at 0 there, whatever it says; stock
      * brokers do so if the message is in memory.
      *
      * @param logEnd physical offset behind the log
      */
     public static boolean isWholeAndRecent(RingView view, long logEnd, String topic, int queueId) {
-        if (view.minOffset(topic, queueId) > 0) {
+        if (view.firstInLog(topic, queueId) > 0) {
             return false;
         }
         List<QueueEntry> first = view.read(topic, queueId, 0, 1);

@@ -134,7 +134,7 @@ public final class OffsetResetHandler {
     }
 
     private long requireInQueue(ResetOffsetHeader header, long offset) {
-        long min = view.minOffset(header.topic(), header.queueId());
+        long min = view.isCompacted(header.topic()) ? 0 : view.minOffset(header.topic(), header.queueId());
         long max = view.maxOffset(header.topic(), header.queueId());
         if (offset < min || offset > max) {
             throw new CommandException(

@@ -25,7 +25,7 @@ final class PopReader {
 
     /**
      * Leaves out the queues whose messages retention has deleted meanwhile, or that cannot be read now. When their invisible
-     * time is over, the former are given up and the latter delivered again.
+     * time is over, the former are given up unless a row has kept them, and the others are delivered again.
      *
      * @throws RefusedException if no queue is left, and one could not be read
      */

@@ -32,6 +32,12 @@ final class PopSelector {
 
     private static final int MAX_STEP = 256;
 
+    /** Rows are read whole, also those that a filter drops; so many bytes of them in one go. */
+    private static final int MAX_ROW_BYTES = 4 << 20;
+
+    /** Offsets from the first message of a batch to its last. A batch acknowledgement has a bit for each, and 49,152 at most. */
+    private static final int MAX_SPAN = 1 << 15;
+
     /** A prime, so that similar names rarely share a counter. */
     private static final int TURN_COUNTERS = 4_093;
 
@@ -185,11 +191,17 @@ final class PopSelector {
                 : GroupStarts.atTheEnd(view, logEnd.getAsLong(), pop.group(), pop.topic(), price);
     }
 
+    /**
+     * Gaps are crossed here, on the leader: the record of a pop names its offsets, so no replica looks at a queue to apply it.
+     */
     private void scan(GroupQueue queue, Choice choice) {
-        long from = choice.nextOffset;
-        while (!choice.isFull() && choice.nextOffset - from < limits.maxScanned()) {
-            List<QueueEntry> step = view.read(queue.topic(), queue.queueId(), choice.nextOffset, MAX_STEP);
+        boolean compacted = view.isCompacted(queue.topic());
+        long maxOffset = view.maxOffset(queue.topic(), queue.queueId());
+        int stepEntries = compacted ? PopLimits.MAX_MESSAGES : MAX_STEP;
+        while (!choice.isFull() && choice.scanned < limits.maxScanned() && choice.rowBytes < MAX_ROW_BYTES) {
+            List<QueueEntry> step = view.read(queue.topic(), queue.queueId(), choice.nextOffset, stepEntries);
             if (step.isEmpty()) {
+                choice.nextOffset = compacted ? Math.max(choice.nextOffset, maxOffset) : choice.nextOffset;
                 return;
             }
             step.forEach(choice::add);
@@ -202,6 +214,8 @@ final class PopSelector {
         private long nextOffset;
         private int room;
         private int roomBytes;
+        private int scanned;
+        private long rowBytes;
 
         Choice(MessageFilter filter, long from) {
             this.filter = filter;
@@ -233,7 +247,7 @@ final class PopSelector {
                 return;
             }
             if (isWanted(entry)) {
-                if (!entries.isEmpty() && entry.sizeBytes() > roomBytes) {
+                if (!entries.isEmpty() && !fits(entry)) {
                     room = 0;
                     return;
                 }
@@ -241,7 +255,14 @@ final class PopSelector {
                 room--;
                 roomBytes -= entry.sizeBytes();
             }
+            scanned++;
+            rowBytes += entry.isRow() ? entry.sizeBytes() : 0;
             nextOffset = entry.queueOffset() + 1;
+        }
+
+        private boolean fits(QueueEntry entry) {
+            return entry.sizeBytes() <= roomBytes
+                    && entry.queueOffset() - entries.get(0).queueOffset() < MAX_SPAN;
         }
     }
 }

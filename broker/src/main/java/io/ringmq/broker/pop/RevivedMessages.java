@@ -16,9 +16,8 @@ import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.server.access.Caller;
-import io.ringmq.store.commitlog.OffsetRemovedException;
-import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -184,26 +183,21 @@ final class RevivedMessages {
     }
 
     private @Nullable WireMessage read(GroupQueue queue, long offset) {
-        List<QueueEntry> entry = view.read(queue.topic(), queue.queueId(), offset, 1);
-        if (entry.isEmpty()) {
-            return null;
-        }
-        try {
-            return MessageLayout.read(stored.read(entry));
-        } catch (OffsetRemovedException e) {
-            LOG.debug("message {} of {} has just been deleted", offset, queue, e);
-            return null;
-        }
+        ByteBuffer message = stored.inQueue(queue.topic(), queue.queueId(), offset);
+        return message == null ? null : MessageLayout.read(message);
     }
 
-    private static PopCommand.Revive givenUp(PopBatch batch, long offset) {
+    /** In a compacted topic nothing is lost: the group gets the later message of that key. */
+    private PopCommand.Revive givenUp(PopBatch batch, long offset) {
         GroupQueue queue = batch.queue();
-        LOG.warn(
-                "message {} in queue {} of topic {} was deleted by retention before group {} had consumed it",
-                offset,
-                queue.queueId(),
-                queue.topic(),
-                queue.group());
+        if (!view.isCompacted(queue.topic())) {
+            LOG.warn(
+                    "message {} in queue {} of topic {} was deleted by retention before group {} had consumed it",
+                    offset,
+                    queue.queueId(),
+                    queue.topic(),
+                    queue.group());
+        }
         return new PopCommand.Revive(batch, offset, queue.topic(), queue.queueId(), 0);
     }
 

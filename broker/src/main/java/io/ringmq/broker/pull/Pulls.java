@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
  *  below the start, on a follower            ASK_LEADER                         unchanged
  * </pre>
  *
+ * <p>A compacted queue has no start in this sense: a pull below its first message or in a gap goes on with the next one.
+ *
  * <p>On MOVED clients overwrite their progress, so it is answered only when it is certain: a follower may lag or have deleted
  * more than the leader, and a new leader first waits until it has applied all that was committed before it. Behind one address a
  * client cannot turn to the leader: there a follower makes sure of the end as a leader does.

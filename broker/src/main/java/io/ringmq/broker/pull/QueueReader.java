@@ -81,7 +81,8 @@ final class QueueReader {
         int queueId = request.queueId();
         long minOffset = view.minOffset(topic, queueId);
         long maxOffset = view.maxOffset(topic, queueId);
-        if (fromOffset < minOffset) {
+        boolean compacted = view.isCompacted(topic);
+        if (fromOffset < (compacted ? 0 : minOffset)) {
             return nothing(Status.BELOW_START, minOffset, minOffset, maxOffset);
         }
         if (fromOffset > maxOffset) {
@@ -91,17 +92,20 @@ final class QueueReader {
         while (selection.wantsMore() && selection.nextOffset < maxOffset) {
             List<QueueEntry> entries = view.read(topic, queueId, selection.nextOffset, selection.step());
             if (entries.isEmpty()) {
+                selection.nextOffset = compacted ? maxOffset : selection.nextOffset;
                 break;
             }
             selection.addAll(entries);
         }
+        // A reader is not at the end while it lacks a message that replaced a row during this read.
+        long end = compacted ? view.comingOffset(topic, queueId) : maxOffset;
         return new Found(
                 selection.status(maxOffset),
                 selection.chosen,
                 selection.body(),
                 selection.nextOffset,
                 minOffset,
-                maxOffset,
+                end,
                 selection.scannedTo);
     }
 
@@ -128,9 +132,9 @@ final class QueueReader {
         /** The bytes of the chosen messages, if the filter had to read them. */
         private final List<ByteBuffer> read = new ArrayList<>();
 
-        private final long startOffset;
         private long nextOffset;
         private long scannedTo = -1;
+        private int scanned;
         private long scannedBytes;
         private int bytes;
         private boolean full;
@@ -141,12 +145,11 @@ final class QueueReader {
             PullLimits.Answer most = limits.answer(wanted, view.changedSettings());
             maxMessages = Math.max(1, Math.min(wanted.maxMessages(), most.maxMessages()));
             maxBytes = Math.min(Math.min(roomBytes, most.maxBytes()), wanted.maxBytes());
-            startOffset = fromOffset;
             nextOffset = fromOffset;
         }
 
         boolean wantsMore() {
-            return !full && nextOffset - startOffset < limits.maxScanned() && scannedBytes < MAX_SCANNED_BYTES;
+            return !full && scanned < limits.maxScanned() && scannedBytes < MAX_SCANNED_BYTES;
         }
 
         int step() {
@@ -166,6 +169,7 @@ final class QueueReader {
                 if (filter.mayMatch(entry.tagHash())) {
                     choose(entry);
                 }
+                scannedBytes += entry.isRow() ? entry.sizeBytes() : 0;
                 passUnlessFull(entry);
             }
         }
@@ -211,6 +215,7 @@ final class QueueReader {
         private void passUnlessFull(QueueEntry entry) {
             if (!full) {
                 nextOffset = entry.queueOffset() + 1;
+                scanned++;
                 scannedTo = entry.physicalOffset();
                 full = chosen.size() == maxMessages;
             }

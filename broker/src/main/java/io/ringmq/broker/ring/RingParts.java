@@ -10,6 +10,7 @@ import io.ringmq.broker.state.RingState;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StatePart;
 import io.ringmq.broker.step.Steps;
+import io.ringmq.broker.table.RowEntries;
 import io.ringmq.broker.table.Rows;
 import io.ringmq.broker.timer.Timers;
 import io.ringmq.broker.transaction.Transactions;
@@ -51,6 +52,7 @@ public record RingParts(
         SentMessages sent = SentMessages.load(store, shared);
         Producers producers = Producers.load(store);
         Rows rows = Rows.load(store, shared);
+        shared.readsRowsFrom(new RowEntries(rows.view()));
         Steps steps = new Steps(shared, rows, producers, pops);
         List<StatePart> features =
                 List.of(sent, producers, pops, timers, transactions, locks, marks, users, rows, steps);

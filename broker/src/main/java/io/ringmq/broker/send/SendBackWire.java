@@ -19,7 +19,11 @@ final class SendBackWire implements Forwarding<SendBack, Done> {
             RemotingCall call = new RemotingCall(request, responder);
             ConsumerSendMessageBackHeader header = ConsumerSendMessageBackHeader.parse(request);
             SendBack back = new SendBack(
-                    header.consumerGroup(), header.physicalOffset(), header.delayLevel(), header.maxReconsumeTimes());
+                    header.consumerGroup(),
+                    header.physicalOffset(),
+                    header.delayLevel(),
+                    header.maxReconsumeTimes(),
+                    header.originTopic());
             backs.run(call, back, success(call));
         };
     }
@@ -37,7 +41,7 @@ final class SendBackWire implements Forwarding<SendBack, Done> {
                         back.consumerGroup(),
                         back.delayLevel(),
                         null,
-                        null,
+                        back.topic(),
                         false,
                         back.maxReconsumeTimes()));
     }

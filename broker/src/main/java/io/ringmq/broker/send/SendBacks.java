@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer could not handle a message. The leader stores it once more, in the retry topic of the group at a delay level that
@@ -69,7 +70,7 @@ final class SendBacks implements Operation<SendBack, Done> {
             outcome.done(Done.DONE);
             return;
         }
-        WireMessage original = original(back.physicalOffset());
+        WireMessage original = original(back.topic(), back.physicalOffset());
         rights.require(call, original.topic(), Right.Action.SUB);
         boolean dead = isDead(back, group, original);
         TopicSource.Found topic = dead
@@ -102,8 +103,8 @@ final class SendBacks implements Operation<SendBack, Done> {
         return group;
     }
 
-    private WireMessage original(long physicalOffset) {
-        ByteBuffer bytes = stored.at(physicalOffset);
+    private WireMessage original(@Nullable String topic, long physicalOffset) {
+        ByteBuffer bytes = stored.at(topic, physicalOffset);
         if (bytes == null) {
             throw new RefusedException(
                     Reason.BAD_REQUEST, "look message by offset failed, no message starts at " + physicalOffset);

@@ -54,7 +54,7 @@ public final class IndexedProperties {
     }
 
     /** {@link String#hashCode} of the tag, 0 if it is absent or empty. */
-    long tagHash() {
+    public long tagHash() {
         if (tags == ABSENT) {
             return 0;
         }

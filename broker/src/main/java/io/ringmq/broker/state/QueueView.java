@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 public interface QueueView {
 
     /**
-     * The offset of the oldest message that this node's log still has; the max offset if it has none. It only grows, and
-     * may differ between replicas.
+     * The offset of the oldest message that this node's log still has; the max offset if it has none. In a compacted
+     * queue that of its first row, if that is older. It only grows, and may differ between replicas.
      */
     long minOffset(String topic, int queueId);
 
@@ -21,14 +21,16 @@ public interface QueueView {
     int[] usedQueues(String topic);
 
     /**
-     * The messages from an offset on, without gaps.
+     * The messages from an offset on. Only a {@linkplain CompactedView compacted} queue has gaps: there the first one may
+     * lie behind {@code fromOffset}, and fewer may come than there are.
      *
      * @param maxEntries the most to return, at least 1
-     * @return empty if there is none at {@code fromOffset}, be it that it was removed or is yet to come
+     * @return empty if there is none at {@code fromOffset}, be it that it was removed or is yet to come; in a
+     *     compacted queue only if there is none up to the max offset
      */
     List<QueueEntry> read(String topic, int queueId, long fromOffset, int maxEntries);
 
-    /** The store time of the message at an offset; empty if there is none. */
+    /** The store time of the message at an offset, or in a gap that of the next one; empty if there is none. */
     default OptionalLong storeTimeMs(String topic, int queueId, long offset) {
         List<QueueEntry> entries = offset < 0 ? List.of() : read(topic, queueId, offset, 1);
         return entries.isEmpty()

@@ -14,13 +14,14 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The queues of all topics: their ends in memory, their messages in the index. A queue begins with the first message
  * that this node's log still has, which is the one thing here that is not a function of the log's entries, and nothing
- * that is applied asks for it.
+ * that is applied asks for it. {@link CompactedQueues} reads on below that.
  */
 final class Queues implements QueueView {
 
@@ -33,6 +34,7 @@ final class Queues implements QueueView {
     private final Catalog catalog;
     private final QueueIndex index;
     private volatile LongSupplier logStart = () -> 0;
+    private volatile @Nullable CompactedQueues compacted;
     /** Queues with messages in the entry that is being applied; as many as the entry has messages at most. */
     private final List<StoredQueue> ofEntry = new ArrayList<>();
     /** Queues with messages in this run. */
@@ -108,6 +110,15 @@ final class Queues implements QueueView {
         logStart = physicalOffset;
     }
 
+    /** Takes where the rows of compacted topics are read. */
+    void readsRowsFrom(RowSource rows) {
+        compacted = new CompactedQueues(index, rows, this::firstInLog);
+    }
+
+    private CompactedQueues compacted() {
+        return Objects.requireNonNull(compacted, "a state with compacted topics has rows");
+    }
+
     void searchesBy(Clock clock) {
         index.searchesBy(clock::millis);
     }
@@ -120,11 +131,24 @@ final class Queues implements QueueView {
     @Override
     public long minOffset(String topic, int queueId) {
         StoredQueue queue = find(topic, queueId);
-        return queue == null ? 0 : minOffset(queue);
+        if (queue == null) {
+            return 0;
+        }
+        return queue.isCompacted() ? compacted().minOffset(queue) : firstInLog(queue);
+    }
+
+    long firstInLog(String topic, int queueId) {
+        StoredQueue queue = find(topic, queueId);
+        return queue == null ? 0 : firstInLog(queue);
+    }
+
+    long comingOffset(String topic, int queueId) {
+        StoredQueue queue = find(topic, queueId);
+        return queue == null ? 0 : queue.comingOffset();
     }
 
     /** Found anew, by position, after the log's start moved. */
-    private long minOffset(StoredQueue queue) {
+    private long firstInLog(StoredQueue queue) {
         long physicalOffset = logStart.getAsLong();
         StoredQueue.Start known = queue.start();
         if (known.logStart() != physicalOffset) {
@@ -136,12 +160,45 @@ final class Queues implements QueueView {
         return known.minOffset();
     }
 
-    /** The offset of the first message at or behind a place in the log that the log still has. */
+    /** An offset that divides the messages of a queue into those in front of a place in the log and the others. */
     long firstFrom(String topic, int queueId, long physicalOffset) {
         StoredQueue queue = find(topic, queueId);
-        return queue == null
-                ? 0
-                : index.firstFrom(queue.topic().id(), queueId, minOffset(queue), queue.maxOffset(), physicalOffset);
+        if (queue == null) {
+            return 0;
+        }
+        long found = index.firstFrom(queue.topic().id(), queueId, firstInLog(queue), queue.maxOffset(), physicalOffset);
+        return queue.isCompacted() && isLost(physicalOffset) ? compacted().firstFrom(queue, physicalOffset) : found;
+    }
+
+    private boolean isLost(long physicalOffset) {
+        return physicalOffset < logStart.getAsLong();
+    }
+
+    /** The last message below an offset that is not beyond the end. */
+    @Nullable
+    QueueEntry lastBefore(String topic, int queueId, long offset) {
+        StoredQueue queue = find(topic, queueId);
+        if (queue != null && queue.isCompacted()) {
+            return offset > 0 ? compacted().lastBefore(queue, offset) : null;
+        }
+        List<QueueEntry> entries = read(topic, queueId, offset - 1, 1);
+        return entries.isEmpty() ? null : entries.get(0);
+    }
+
+    @Nullable
+    QueueEntry rowAt(String topicName, long physicalOffset) {
+        Topic topic = catalog.find(topicName);
+        return topic != null && topic.config().compacted() && isLost(physicalOffset)
+                ? compacted().rowAt(topic, physicalOffset)
+                : null;
+    }
+
+    @Nullable
+    QueueEntry rowOf(String topicName, String key) {
+        Topic topic = catalog.find(topicName);
+        QueueEntry row =
+                topic != null && topic.config().compacted() ? compacted().rowOf(topic, key) : null;
+        return row != null && isLost(row.physicalOffset()) ? row : null;
     }
 
     /** The sum of the ends of a topic's queues, with what is not readable yet. Only for the applying thread. */
@@ -174,18 +231,26 @@ final class Queues implements QueueView {
     @Override
     public List<QueueEntry> read(String topic, int queueId, long fromOffset, int maxEntries) {
         StoredQueue queue = find(topic, queueId);
-        if (queue == null || fromOffset >= queue.maxOffset() || fromOffset < minOffset(queue)) {
+        if (queue == null || fromOffset < 0 || fromOffset >= queue.maxOffset()) {
             return List.of();
         }
-        return index.read(queue.topic().id(), queueId, fromOffset, maxEntries);
+        if (queue.isCompacted()) {
+            return compacted().read(queue, fromOffset, maxEntries);
+        }
+        return fromOffset < firstInLog(queue)
+                ? List.of()
+                : index.read(queue.topic().id(), queueId, fromOffset, maxEntries);
     }
 
     @Override
     public long offsetByTimestamp(String topic, int queueId, long timestampMs, Boundary boundary) {
         StoredQueue queue = find(topic, queueId);
-        return queue == null
-                ? 0
+        if (queue == null) {
+            return 0;
+        }
+        return queue.isCompacted()
+                ? compacted().offsetByTimestamp(queue, timestampMs, boundary)
                 : index.searchByTimestamp(
-                        queue.topic().id(), queueId, minOffset(queue), queue.maxOffset(), timestampMs, boundary);
+                        queue.topic().id(), queueId, firstInLog(queue), queue.maxOffset(), timestampMs, boundary);
     }
 }

@@ -329,6 +329,41 @@ public final class SharedState implements RingView {
         return queues.offsetByTimestamp(topic, queueId, timestampMs, boundary);
     }
 
+    /** Takes where the rows of compacted topics are read, before any reader comes. */
+    public void readsRowsFrom(RowSource rows) {
+        queues.readsRowsFrom(rows);
+    }
+
+    /** The offset behind the messages of a queue that lie in front of a place in the log. Thread-safe. */
+    public long firstFrom(String topic, int queueId, long physicalOffset) {
+        return queues.firstFrom(topic, queueId, physicalOffset);
+    }
+
+    /** The last message below an offset that is not beyond the end; null if there is none. Thread-safe. */
+    public @Nullable QueueEntry lastBefore(String topic, int queueId, long offset) {
+        return queues.lastBefore(topic, queueId, offset);
+    }
+
+    @Override
+    public long firstInLog(String topic, int queueId) {
+        return queues.firstInLog(topic, queueId);
+    }
+
+    @Override
+    public long comingOffset(String topic, int queueId) {
+        return queues.comingOffset(topic, queueId);
+    }
+
+    @Override
+    public @Nullable QueueEntry rowAt(String topic, long physicalOffset) {
+        return queues.rowAt(topic, physicalOffset);
+    }
+
+    @Override
+    public @Nullable QueueEntry rowOf(String topic, String key) {
+        return queues.rowOf(topic, key);
+    }
+
     @Override
     public List<KeyPosition> messagesWithKey(
             String topic, String key, long fromMs, long toMs, long beforeOffset, int max) {

@@ -3,7 +3,7 @@ package io.ringmq.broker.state;
 import io.ringmq.store.queue.IndexedMessage;
 import java.util.List;
 
-/** The ends of one queue. All but {@link #maxOffset} and {@link #start} is for the applying thread. */
+/** The ends of one queue. All but {@link #maxOffset}, {@link #comingOffset} and {@link #start} is for the applying thread. */
 final class StoredQueue {
 
     private static final Start AT_ZERO = new Start(0, 0);
@@ -15,6 +15,7 @@ final class StoredQueue {
 
     private long nextOffset;
     private volatile long maxOffset;
+    private volatile long comingOffset;
     private volatile Start start = AT_ZERO;
     private boolean changedInRun;
 
@@ -54,6 +55,9 @@ final class StoredQueue {
     List<IndexedMessage> endEntry() {
         List<IndexedMessage> lent = ofEntry;
         ofEntry = List.of();
+        if (isCompacted()) {
+            comingOffset = nextOffset;
+        }
         return lent;
     }
 
@@ -96,6 +100,15 @@ final class StoredQueue {
     /** The offset behind the last readable message. */
     long maxOffset() {
         return maxOffset;
+    }
+
+    /** See {@link CompactedView#comingOffset}. */
+    long comingOffset() {
+        return Math.max(maxOffset, comingOffset);
+    }
+
+    boolean isCompacted() {
+        return topic.config().compacted();
     }
 
     Start start() {

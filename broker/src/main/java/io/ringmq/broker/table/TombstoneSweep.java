@@ -72,7 +72,7 @@ final class TombstoneSweep implements DeadlineScheduler.Source {
         if (!marked.isEmpty()) {
             return over ? new RowCommand.Drop(topic.name(), topic.id(), queue.id, marked) : null;
         }
-        long inLog = ring.minOffset(topic.name(), queue.id);
+        long inLog = ring.firstInLog(topic.name(), queue.id);
         return tombstones(queue, figures.markedBelow(), inLog, 1).isEmpty()
                 ? null
                 : new RowCommand.Mark(topic.name(), topic.id(), queue.id, inLog, nowMs);

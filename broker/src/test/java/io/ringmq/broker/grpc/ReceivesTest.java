@@ -14,6 +14,7 @@ import io.ringmq.broker.feature.RefusedException;
 import io.ringmq.broker.grpc.transport.Allowance;
 import io.ringmq.broker.grpc.transport.Carrier;
 import io.ringmq.broker.metrics.RequestMetrics;
+import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.ServedRing;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
@@ -107,6 +108,17 @@ class ReceivesTest {
         orderWithoutRetries();
 
         assertEquals(List.of("UNSUPPORTED"), receive(Carrier.NONE));
+    }
+
+    @Test
+    void aNewGroupGetsTheRowsOfACompactedTopic() {
+        ring.raiseLevel();
+        ring.propose(Records.deleteTopic("t"));
+        CompactedTopic topic = CompactedTopic.createIn(ring);
+        topic.write("k=old", "k=new");
+        topic.loseLog();
+
+        assertEquals(List.of("OK", "new"), receive(Carrier.NONE));
     }
 
     @Test

@@ -250,11 +250,21 @@ public final class QueueIndex {
      */
     public long searchByTimestamp(
             int topicId, int queueId, long minOffset, long maxOffset, long timestampMs, Boundary boundary) {
-        boolean upper = boundary == Boundary.UPPER;
         LongUnaryOperator storedMs = offset -> {
             QueueEntry entry = find(topicId, queueId, offset);
             return entry == null ? TimeSearch.REMOVED : entry.storeTimestampMs();
         };
+        return searchByTimestamp(storedMs, minOffset, maxOffset, timestampMs, boundary);
+    }
+
+    /**
+     * The same search among messages that the index may lack.
+     *
+     * @param storedMs the store time at an offset
+     */
+    public long searchByTimestamp(
+            LongUnaryOperator storedMs, long minOffset, long maxOffset, long timestampMs, Boundary boundary) {
+        boolean upper = boundary == Boundary.UPPER;
         long found = new TimeSearch(storedMs, timeMs -> timeMs < timestampMs || (upper && timeMs == timestampMs))
                 .first(minOffset, maxOffset, nowMs.getAsLong());
         return upper && found > minOffset ? found - 1 : found;

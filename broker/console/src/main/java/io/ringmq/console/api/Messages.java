@@ -321,7 +321,7 @@ final class Messages {
     /** An entry at that index is this one only if it is committed there, or the leader has matched it. */
     private static Copy copy(RingStatus ring, String member, Identity node, Logged logged) {
         LogView log = Topology.status(ring, member).map(ReplicaStatusBody::log).orElse(null);
-        if (log == null) {
+        if (log == null || logged.logIndex() == Logged.NO_ENTRY) {
             return new Copy(node.id(), node.zone(), null, null);
         }
         long matched = ring.leader()

@@ -93,7 +93,10 @@ public final class Reports {
     public record Found(List<Message> messages, boolean more, long end) {}
 
     /** A message and the entry of the log that holds it. */
-    public record Logged(Message message, long logIndex, long term) {}
+    public record Logged(Message message, long logIndex, long term) {
+        /** The index of a message that only a row of a compacted topic has kept; its term is 0. */
+        public static final long NO_ENTRY = 0;
+    }
 
     /** The first of {@code total} timed messages or transactions. */
     public record Backlog(List<Waiting> items, long total) {}
