@@ -364,6 +364,7 @@
       <!-- Servers that only benchmarks start: their libraries are large, so only scripts/bench asks for them. -->
       <id>peers</id>
       <modules>
+        <module>tests/bench/peers/etcd-client</module>
         <module>tests/bench/peers/kafka</module>
         <module>tests/bench/peers/rocketmq-proxy</module>
       </modules>

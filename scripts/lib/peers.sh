@@ -14,7 +14,8 @@ ensure_peers() {
       kafka) ensure_peer_libraries kafka ;;
       rocketmq-dledger | rocketmq-controller) ensure_peer_libraries rocketmq ;;
       rocketmq-proxy) ensure_peer_libraries rocketmq && ensure_peer_libraries rocketmq-proxy ;;
-      nats) ensure_nats_server ;;
+      nats) ensure_server nats-server nats-server ;;
+      etcd) ensure_peer_libraries etcd-client && ensure_server etcd etcd-server ;;
     esac
   done
 }
@@ -24,19 +25,19 @@ ensure_peer_libraries() {
   local module="tests/bench/peers/$1"
   local stamp="$module/target/resolved.stamp"
   [ "$stamp" -nt "$module/pom.xml" ] && return 0
-  echo "getting the server of $1" >&2
+  echo "getting the libraries of $1" >&2
   mvn -B -q -P peers -pl "$module" package >&2
   touch "$stamp"
 }
 
-# From Debian or Ubuntu.
-ensure_nats_server() {
-  command -v nats-server >/dev/null 2>&1 && return 0
+# ensure_server PROGRAM PACKAGE: from Debian or Ubuntu.
+ensure_server() {
+  command -v "$1" >/dev/null 2>&1 && return 0
   if ! command -v apt-get >/dev/null 2>&1 || [ "$(id -u)" -ne 0 ]; then
-    echo "error: this needs nats-server; install it, or run this once as root on Debian or Ubuntu" >&2
+    echo "error: this needs $2; install it, or run this once as root on Debian or Ubuntu" >&2
     return 1
   fi
-  echo "installing nats-server" >&2
+  echo "installing $2" >&2
   apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends nats-server >/dev/null
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$2" >/dev/null
 }

@@ -33,7 +33,7 @@ public final class CompareCommand implements Callable<Integer> {
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
             description =
-                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka or nats (${DEFAULT-VALUE})")
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats or etcd (${DEFAULT-VALUE})")
     private SystemKind a = SystemKind.RINGMQ;
 
     @Option(

@@ -74,7 +74,11 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
     /** Creates a topic that nothing was written to. */
     String newTopic(Workload workload, int queues) {
         String topic = workload.label() + "-" + topics.incrementAndGet();
-        system.createTopic(topic, queues);
+        if (workload.needsTable()) {
+            system.createTable(topic);
+        } else {
+            system.createTopic(topic, queues);
+        }
         return topic;
     }
 

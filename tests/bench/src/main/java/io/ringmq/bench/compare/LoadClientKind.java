@@ -14,7 +14,8 @@ public enum LoadClientKind {
     /** Our own, whose producers number their messages. */
     SDK_IDEMPOTENT("ringmq_idempotent", "tests/bench/client-ringmq"),
     KAFKA("kafka", "tests/bench/client-kafka"),
-    NATS("nats", "tests/bench/client-nats");
+    NATS("nats", "tests/bench/client-nats"),
+    ETCD("etcd", "tests/bench/peers/etcd-client");
 
     private final String option;
     private final String module;
@@ -46,9 +47,10 @@ public enum LoadClientKind {
             case ROCKETMQ_PROXY -> GRPC;
             case KAFKA -> KAFKA;
             case NATS -> NATS;
+            case ETCD -> ETCD;
             case RINGMQ ->
                 switch (peer) {
-                    case KAFKA, NATS -> SDK;
+                    case KAFKA, NATS, ETCD -> SDK;
                     case ROCKETMQ_PROXY -> GRPC;
                     default -> STOCK;
                 };
@@ -57,6 +59,6 @@ public enum LoadClientKind {
 
     /** Whether a system understands this client. */
     boolean speaksTo(SystemKind system) {
-        return system == SystemKind.RINGMQ ? this != KAFKA && this != NATS : of(system, system) == this;
+        return system == SystemKind.RINGMQ ? this != KAFKA && this != NATS && this != ETCD : of(system, system) == this;
     }
 }

@@ -24,10 +24,10 @@ public final class RunCommand implements Callable<Integer> {
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
             description =
-                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka or nats (${DEFAULT-VALUE})")
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats or etcd (${DEFAULT-VALUE})")
     private SystemKind system = SystemKind.RINGMQ;
 
-    @Option(names = "--client", description = "stock (default) or sdk, if --system is ringmq")
+    @Option(names = "--client", description = "stock (default), grpc or sdk, if --system is ringmq")
     private @Nullable LoadClientKind client;
 
     @Option(

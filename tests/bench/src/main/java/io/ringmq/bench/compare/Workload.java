@@ -13,6 +13,10 @@ public enum Workload {
     LATENCY("open loop at 2,000 messages a second, from intended send to consumer", "latency", "--rate 2000"),
     DRAIN("a new consumer group reads a backlog of 500,000 messages", "drain", "--count 500000"),
     W6("kill -9 of the leader under four synchronous producers, default settings", "stream", "--threads 4"),
+    PUT1("one thread puts keys of a table", "put", "--threads 1"),
+    PUT("64 threads put keys of a table", "put", "--threads 64"),
+    GET1("one thread gets keys of a table", "get", "--threads 1"),
+    GET("64 threads get keys of a table", "get", "--threads 64"),
     COLD("64 synchronous producers from the start of the brokers, four windows of 30 s", "sync", "--threads 64"),
     IDLE("no load: the CPU of three brokers at rest", "", "");
 
@@ -44,6 +48,10 @@ public enum Workload {
     /** Whether nothing consumes, so that a load generator can go from topic to topic between windows. */
     boolean onlySends() {
         return this == W1 || this == W2 || this == W3 || this == W4;
+    }
+
+    boolean needsTable() {
+        return this == PUT1 || this == PUT || this == GET1 || this == GET;
     }
 
     /** The word for it in options and results. */

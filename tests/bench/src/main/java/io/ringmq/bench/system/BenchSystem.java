@@ -19,6 +19,7 @@ public interface BenchSystem extends Replicas, AutoCloseable {
      * with gRPC          HOST:PORT of a follower, or of the proxy
      * Kafka              HOST:PORT,HOST:PORT,HOST:PORT (bootstrap.servers)
      * NATS               nats://HOST:PORT,nats://HOST:PORT,nats://HOST:PORT
+     * etcd               http://HOST:PORT of the leader
      * </pre>
      */
     String address();
@@ -40,6 +41,11 @@ public interface BenchSystem extends Replicas, AutoCloseable {
      * @param topic letters, digits, underscores and hyphens
      */
     void createTopic(String topic, int queues);
+
+    /** Creates what the workloads of tables take for their topic. */
+    default void createTable(String name) {
+        createTopic(name, 1);
+    }
 
     /** Stops every process (SIGSTOP), so that it costs nothing while another system is measured. */
     void pause();

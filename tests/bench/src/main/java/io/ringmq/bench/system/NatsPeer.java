@@ -5,7 +5,6 @@ import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.HttpAnswer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -23,21 +22,7 @@ final class NatsPeer extends ClientManagedPeer {
     NatsPeer(Path dir, Distribution distribution, Await await) {
         super(dir, distribution, await);
         this.config = new NatsConfig(dir, Ports.freeBase(NatsConfig::ports));
-        this.version = installedVersion();
-    }
-
-    private static String installedVersion() {
-        try {
-            Process process = new ProcessBuilder(SERVER, "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    SERVER + " does not run: install it (apt-get install " + SERVER + "), or start this through"
-                            + " scripts/bench, which does so on Debian and Ubuntu as root",
-                    e);
-        }
+        this.version = PeerSystem.installedVersion(SERVER, SERVER);
     }
 
     @Override

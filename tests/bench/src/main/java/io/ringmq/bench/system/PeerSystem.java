@@ -6,6 +6,7 @@ import io.ringmq.cluster.process.Directory;
 import io.ringmq.cluster.process.Signal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -78,6 +79,24 @@ final class PeerSystem implements BenchSystem {
 
     static String jvmVersion() {
         return System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version");
+    }
+
+    /** The first line that an installed program says about its version. */
+    static String installedVersion(String program, String debianPackage) {
+        try {
+            Process process = new ProcessBuilder(program, "--version")
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    program + " does not run: install it (apt-get install " + debianPackage + "), or start this through"
+                            + " scripts/bench, which does so on Debian and Ubuntu as root",
+                    e);
+        }
     }
 
     private void start(List<Peer.Server> servers) {

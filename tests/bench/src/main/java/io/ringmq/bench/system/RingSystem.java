@@ -134,6 +134,11 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
     }
 
     @Override
+    public void createTable(String name) {
+        cluster.createTopic(name, 1, "+cleanup.policy=COMPACTION");
+    }
+
+    @Override
     public void pause() {
         if (!shared && !paused) {
             leaderAtPause = cluster.leader(RING);

@@ -15,7 +15,8 @@ public enum SystemKind {
     ROCKETMQ_CONTROLLER,
     ROCKETMQ_PROXY,
     KAFKA,
-    NATS;
+    NATS,
+    ETCD;
 
     /** The word for it in options and results, such as {@code rocketmq-dledger}. */
     public String label() {
@@ -37,7 +38,7 @@ public enum SystemKind {
 
     /** Whether acknowledgements of this system can wait for the disk the way the mode says. */
     public boolean supports(FlushMode flush) {
-        return flush == FlushMode.ASYNC || (this != ROCKETMQ_DLEDGER && this != NATS);
+        return flush == FlushMode.ASYNC ? this != ETCD : this != ROCKETMQ_DLEDGER && this != NATS;
     }
 
     /**
@@ -51,7 +52,8 @@ public enum SystemKind {
      */
     public BenchSystem start(Path dir, FlushMode flush, Await await) {
         if (!supports(flush)) {
-            throw new IllegalArgumentException(label() + " cannot acknowledge after a flush; measure it with async");
+            throw new IllegalArgumentException(
+                    label() + " has no mode like --flush " + flush.word() + "; name the other one");
         }
         Path systemDir = dir.resolve(
                         label() + "-" + flush.word() + "-" + await.clock().millis())
@@ -63,6 +65,7 @@ public enum SystemKind {
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER, ROCKETMQ_PROXY ->
                 start.apply(new RocketMqPeer(this, systemDir, flush, build));
             case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, build, await));
+            case ETCD -> start.apply(new EtcdPeer(systemDir));
             case NATS -> start.apply(new NatsPeer(systemDir, build, await));
         };
     }

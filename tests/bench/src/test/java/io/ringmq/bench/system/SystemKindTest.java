@@ -26,7 +26,7 @@ class SystemKindTest {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> SystemKind.labelled("rocketmq"));
         assertEquals(
-                "'rocketmq' is no system; name one of ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats",
+                "'rocketmq' is no system; name one of ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats, etcd",
                 e.getMessage());
     }
 

@@ -17,4 +17,9 @@ public interface LoadClient {
      * @param handler called by threads of the client, several at once where that is the client's default
      */
     Receiver openReceiver(String group, MessageHandler handler);
+
+    /** Opens the topic as a table. */
+    default KeyValues openTable() {
+        throw new IllegalArgumentException("this client has no tables");
+    }
 }

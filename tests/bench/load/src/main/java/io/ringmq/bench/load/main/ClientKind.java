@@ -2,6 +2,7 @@ package io.ringmq.bench.load.main;
 
 import io.ringmq.bench.load.client.Endpoint;
 import io.ringmq.bench.load.client.LoadClient;
+import io.ringmq.bench.load.etcd.EtcdClient;
 import io.ringmq.bench.load.grpc.GrpcClient;
 import io.ringmq.bench.load.kafka.KafkaClient;
 import io.ringmq.bench.load.nats.NatsClient;
@@ -32,6 +33,12 @@ enum ClientKind {
         @Override
         LoadClient connect(Endpoint endpoint) {
             return new RingMqClient(endpoint, true);
+        }
+    },
+    ETCD {
+        @Override
+        LoadClient connect(Endpoint endpoint) {
+            return new EtcdClient(endpoint);
         }
     },
     KAFKA {

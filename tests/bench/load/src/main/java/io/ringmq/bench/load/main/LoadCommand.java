@@ -59,7 +59,7 @@ final class LoadCommand implements Callable<Integer> {
         switch (options.workload) {
             case STREAM -> stream();
             case READ -> read();
-            case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN -> {
+            case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN, PUT, GET -> {
                 try (Workload workload = workload()) {
                     Commands asked = options.pauseOnStdin ? commands : null;
                     new Windows(events, asked, options.runs(), options.turns()::next).run(workload);
@@ -99,6 +99,14 @@ final class LoadCommand implements Callable<Integer> {
                         options.batch,
                         options.requiredCount());
             case DRAIN -> new Drain(client(), this::groups, options.requiredCount(), timeline);
+            case PUT, GET ->
+                ClosedLoop.table(
+                        client().openTable(),
+                        new Bodies(session, options.bytes),
+                        phases,
+                        timeline,
+                        options.threads(1),
+                        options.workload == WorkloadKind.GET);
             case STREAM, READ -> throw new IllegalStateException(options.workload + " has no windows");
         };
     }

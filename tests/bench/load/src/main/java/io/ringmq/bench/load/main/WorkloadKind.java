@@ -9,6 +9,8 @@ enum WorkloadKind {
     LATENCY,
     FILL,
     DRAIN,
+    PUT,
+    GET,
     STREAM,
     READ
 }

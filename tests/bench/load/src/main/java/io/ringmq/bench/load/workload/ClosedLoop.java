@@ -1,11 +1,14 @@
 package io.ringmq.bench.load.workload;
 
+import io.ringmq.bench.load.body.Bodies;
+import io.ringmq.bench.load.client.KeyValues;
 import io.ringmq.bench.load.measure.Samples;
 import io.ringmq.bench.load.measure.Timeline;
 import io.ringmq.bench.load.measure.WindowResult;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -14,15 +17,22 @@ import org.jspecify.annotations.Nullable;
  * bounded depth. A message belongs to the window in which it is acknowledged.
  */
 public final class ClosedLoop implements Workload {
-    private final Senders senders;
+    private static final int KEYS_PER_THREAD = 256;
+
+    private final Runnable closeClients;
     private final List<? extends Loop> loops;
     private final int messagesPerSample;
     private final Phases phases;
     private final Timeline timeline;
     private @Nullable Turns turns;
 
-    ClosedLoop(Senders senders, List<? extends Loop> loops, int messagesPerSample, Phases phases, Timeline timeline) {
-        this.senders = senders;
+    ClosedLoop(
+            Runnable closeClients,
+            List<? extends Loop> loops,
+            int messagesPerSample,
+            Phases phases,
+            Timeline timeline) {
+        this.closeClients = closeClients;
         this.loops = loops;
         this.messagesPerSample = messagesPerSample;
         this.phases = phases;
@@ -38,18 +48,28 @@ public final class ClosedLoop implements Workload {
     /** Threads that send one message at a time. */
     public static ClosedLoop sync(Senders senders, Phases phases, Timeline timeline, int threads) {
         return new ClosedLoop(
-                senders,
+                senders::close,
                 senders.forThreads(threads, (sender, bodies) -> new SyncLoop(sender, bodies, timeline)),
                 1,
                 phases,
                 timeline);
     }
 
+    /** Threads that each put, or get, one of {@value #KEYS_PER_THREAD} keys of their own at a time. */
+    public static ClosedLoop table(
+            KeyValues table, Bodies values, Phases phases, Timeline timeline, int threads, boolean reads) {
+        List<TableLoop> loops = IntStream.range(0, threads)
+                .mapToObj(i -> new TableLoop(
+                        table, values.source(i), timeline, new TableLoop.Share(i, KEYS_PER_THREAD, reads)))
+                .toList();
+        return new ClosedLoop(table::close, loops, 1, phases, timeline);
+    }
+
     /** Threads that send one group at a time; latencies are those of groups. */
     public static ClosedLoop groups(
             Senders senders, Phases phases, Timeline timeline, int threads, int messagesPerGroup) {
         return new ClosedLoop(
-                senders,
+                senders::close,
                 senders.forThreads(
                         threads, (sender, bodies) -> new GroupLoop(sender, bodies, timeline, messagesPerGroup)),
                 messagesPerGroup,
@@ -65,7 +85,7 @@ public final class ClosedLoop implements Workload {
     public static ClosedLoop pipelines(
             Senders senders, Phases phases, Timeline timeline, int threads, int maxInFlight) {
         return new ClosedLoop(
-                senders,
+                senders::close,
                 senders.forThreads(
                         threads, (sender, bodies) -> new PipelineLoop(sender, bodies, timeline, maxInFlight)),
                 1,
@@ -126,6 +146,6 @@ public final class ClosedLoop implements Workload {
 
     @Override
     public void close() {
-        senders.close();
+        closeClients.run();
     }
 }

@@ -39,7 +39,7 @@ public final class Flow implements Workload {
         }
         List<FollowedLoop> loops = senders.forThreads(
                 shape.threads(), (sender, bodies) -> new FollowedLoop(new SyncLoop(sender, bodies, timeline)));
-        producers = new ClosedLoop(senders, loops, 1, phases, timeline);
+        producers = new ClosedLoop(senders::close, loops, 1, phases, timeline);
     }
 
     @Override
