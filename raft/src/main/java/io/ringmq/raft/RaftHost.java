@@ -92,7 +92,8 @@ public final class RaftHost implements AutoCloseable {
                 options.ioThreads(),
                 options.rpcThreads(),
                 options.maxFrameBytes(),
-                options.tls());
+                options.tls(),
+                options.compression());
         try {
             return new RaftHost(options, RaftTransport.start(transport, System::nanoTime));
         } catch (IOException e) {

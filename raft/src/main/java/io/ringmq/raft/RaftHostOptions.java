@@ -1,5 +1,6 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.tls.RaftTls;
 
 /**
@@ -12,6 +13,7 @@ import io.ringmq.raft.tls.RaftTls;
  * @param maxFrameBytes largest request or response accepted
  * @param guards what keeps this process from leading when it should not
  * @param tls how connections with other nodes are encrypted
+ * @param compression which of them are compressed
  */
 public record RaftHostOptions(
         RaftPeer self,
@@ -20,7 +22,8 @@ public record RaftHostOptions(
         int rpcThreads,
         int maxFrameBytes,
         Guards guards,
-        RaftTls tls) {
+        RaftTls tls,
+        ZoneCompression compression) {
 
     /** Room for one entry above the largest body of an AppendEntries request. */
     static final int DEFAULT_MAX_FRAME_BYTES = 18 << 20;
@@ -41,14 +44,26 @@ public record RaftHostOptions(
 
     /** One thread that moves bytes, so that wake-ups and connections are on the same one, and two that answer; plain text. */
     public static RaftHostOptions of(RaftPeer self, String bindAddress) {
-        return new RaftHostOptions(self, bindAddress, 1, 2, DEFAULT_MAX_FRAME_BYTES, Guards.defaults(), RaftTls.NONE);
+        return new RaftHostOptions(
+                self,
+                bindAddress,
+                1,
+                2,
+                DEFAULT_MAX_FRAME_BYTES,
+                Guards.defaults(),
+                RaftTls.NONE,
+                ZoneCompression.in(""));
     }
 
     public RaftHostOptions withGuards(Guards other) {
-        return new RaftHostOptions(self, bindAddress, ioThreads, rpcThreads, maxFrameBytes, other, tls);
+        return new RaftHostOptions(self, bindAddress, ioThreads, rpcThreads, maxFrameBytes, other, tls, compression);
     }
 
     public RaftHostOptions withTls(RaftTls other) {
-        return new RaftHostOptions(self, bindAddress, ioThreads, rpcThreads, maxFrameBytes, guards, other);
+        return new RaftHostOptions(self, bindAddress, ioThreads, rpcThreads, maxFrameBytes, guards, other, compression);
+    }
+
+    public RaftHostOptions withCompression(ZoneCompression other) {
+        return new RaftHostOptions(self, bindAddress, ioThreads, rpcThreads, maxFrameBytes, guards, tls, other);
     }
 }

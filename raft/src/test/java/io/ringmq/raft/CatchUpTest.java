@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.LocalCluster.Member;
+import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CopiedFrames;
@@ -274,6 +275,35 @@ class CatchUpTest {
     }
 
     /** Its votes, its entries, and then a copy for a node that no settings of the others name. */
+    @Test
+    void entriesAndCopiesCrossZonesCompressedAndAreStoredAsTheyWere() throws Exception {
+        try (LocalCluster cluster = cluster(Long.MAX_VALUE)) {
+            for (int node = 0; node < cluster.compression.size(); node++) {
+                cluster.compression.set(node, ZoneCompression.in("zone-" + node));
+            }
+            cluster.startAll();
+            outOfReach(cluster, 10);
+            for (int i = 0; i < 20; i++) {
+                write(cluster, ("text " + i).repeat(300));
+            }
+            long replicated = savedBytes(cluster);
+            assertTrue(replicated > 20 * 1_500, () -> replicated + " bytes were saved");
+
+            join(cluster);
+            Member joiner = replaceFiles(cluster, LocalCluster.JOINER);
+            write(cluster, "end");
+
+            assertSame(cluster.leader(), joiner);
+            assertTrue(savedBytes(cluster) > replicated + 20 * 1_500);
+        }
+    }
+
+    private static long savedBytes(LocalCluster cluster) {
+        return cluster.compression.stream()
+                .mapToLong(node -> node.plainBytes() - node.sentBytes())
+                .sum();
+    }
+
     @Test
     void aRingThatSpeaksTlsElectsReplicatesAndIsCopied() throws Exception {
         try (LocalCluster cluster = cluster(Long.MAX_VALUE).withTls().startAll()) {

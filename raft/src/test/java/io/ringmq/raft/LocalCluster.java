@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import io.ringmq.raft.RaftGroupOptions.AccumulatorOptions;
 import io.ringmq.raft.RaftGroupOptions.RaftTiming;
+import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.raft.snapshot.SnapshotFiles;
 import io.ringmq.raft.snapshot.SnapshotOptions;
@@ -82,6 +83,7 @@ final class LocalCluster implements AutoCloseable {
     private final RaftTiming timing;
     private final List<RaftPeer> peers = new ArrayList<>();
     private final List<RaftTls> tls = new ArrayList<>();
+    final List<ZoneCompression> compression = new ArrayList<>();
     private final List<Disk> disks = new ArrayList<>();
     private final List<@Nullable Member> members = new ArrayList<>();
     private @Nullable Path snapshotRoot;
@@ -106,6 +108,7 @@ final class LocalCluster implements AutoCloseable {
         for (int node = 0; node < ALL_NODES; node++) {
             peers.add(new RaftPeer("127.0.0.1", FreePorts.take()));
             tls.add(RaftTls.NONE);
+            compression.add(ZoneCompression.in(""));
             disks.add(newDisk.apply(node));
             members.add(null);
         }
@@ -156,7 +159,8 @@ final class LocalCluster implements AutoCloseable {
         RaftPeer self = peers.get(node);
         RaftHost host = RaftHost.start(RaftHostOptions.of(self, self.host())
                 .withGuards(guards.apply(node))
-                .withTls(tls.get(node)));
+                .withTls(tls.get(node))
+                .withCompression(compression.get(node)));
         RaftGroup group;
         AtomicReference<@Nullable InstallDirectory> installed = new AtomicReference<>();
         try {

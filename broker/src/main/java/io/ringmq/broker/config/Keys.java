@@ -95,7 +95,12 @@ final class Keys {
             "zone",
             "none",
             "a name, or none",
-            "The availability zone or rack of this node. It is only a label for metrics and the console.");
+            "The availability zone or rack of this node. Metrics and the console show it, and"
+                    + " replication between different zones is compressed.");
+    static final Key<Boolean> COMPRESS_BETWEEN_ZONES = Key.flag(
+            "compressBetweenZones",
+            true,
+            "Whether entries and copies are compressed between this node and those of other zones.");
     static final Key<Integer> METRICS_MAX_NAMES = Key.integer(
             "metricsMaxNames",
             100,
@@ -440,7 +445,8 @@ final class Keys {
                     HEARTBEATS_PER_TIMEOUT,
                     MAX_BATCH_BYTES,
                     MAX_BATCHES_IN_FLIGHT,
-                    MAX_PENDING_BYTES));
+                    MAX_PENDING_BYTES,
+                    COMPRESS_BETWEEN_ZONES));
 
     static final List<Key<?>> ALL =
             GROUPS.stream().<Key<?>>flatMap(group -> group.keys().stream()).toList();

@@ -3,7 +3,7 @@ package io.ringmq.broker.config;
 import io.ringmq.server.settings.Settings;
 
 /**
- * Elections and batching.
+ * Elections, batching and compression.
  *
  * @param electionTimeoutMs silence of the leader after which a follower stands for election
  * @param electionJitterMs random extra wait before an election
@@ -11,6 +11,7 @@ import io.ringmq.server.settings.Settings;
  * @param maxBatchBytes upper bound of one batch of requests
  * @param maxBatchesInFlight batches under way per ring
  * @param maxPendingBytes bytes of requests that wait for replication, per ring
+ * @param compressBetweenZones whether connections with nodes of other zones are compressed
  */
 public record RaftSettings(
         int electionTimeoutMs,
@@ -18,7 +19,8 @@ public record RaftSettings(
         int heartbeatsPerElectionTimeout,
         int maxBatchBytes,
         int maxBatchesInFlight,
-        long maxPendingBytes) {
+        long maxPendingBytes,
+        boolean compressBetweenZones) {
 
     static RaftSettings of(Settings values) {
         return new RaftSettings(
@@ -27,6 +29,7 @@ public record RaftSettings(
                 values.get(Keys.HEARTBEATS_PER_TIMEOUT),
                 Math.toIntExact(values.get(Keys.MAX_BATCH_BYTES)),
                 values.get(Keys.MAX_BATCHES_IN_FLIGHT),
-                values.get(Keys.MAX_PENDING_BYTES));
+                values.get(Keys.MAX_PENDING_BYTES),
+                values.get(Keys.COMPRESS_BETWEEN_ZONES));
     }
 }

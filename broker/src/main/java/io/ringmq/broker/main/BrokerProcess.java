@@ -24,6 +24,7 @@ import io.ringmq.raft.RaftHost;
 import io.ringmq.raft.RaftHostOptions;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.RaftStatus;
+import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.tls.RaftTls;
 import io.ringmq.remoting.Release;
 import io.ringmq.remoting.protocol.ConnectionFailedException;
@@ -152,8 +153,8 @@ public final class BrokerProcess implements AutoCloseable {
         EventLoops loops =
                 closing.add(new EventLoops("client-io", config.network().ioThreads()));
         RemotingClient remoting = client(loops, access, raftTls.speaks() ? certificates : null);
-        RaftHost host = startRaft(data, space, raftTls, admin);
         NodeMonitor monitor = new NodeMonitor(config, node, access, space, Clock.systemUTC(), certificates);
+        RaftHost host = startRaft(data, space, raftTls, admin, monitor);
         serve(http, monitor);
         Services services = new Services(timer, monitor, remoting, space, maintenance, admin, tls, served);
         openRings(new RingHosting(config, data, host, loops, services));
@@ -246,7 +247,11 @@ public final class BrokerProcess implements AutoCloseable {
         return data;
     }
 
-    private RaftHost startRaft(DataDirectory data, DiskSpace space, RaftTls raftTls, @Nullable AdminAccess admin) {
+    private RaftHost startRaft(
+            DataDirectory data, DiskSpace space, RaftTls raftTls, @Nullable AdminAccess admin, NodeMonitor monitor) {
+        ZoneCompression compression = ZoneCompression.in(
+                config.raft().compressBetweenZones() ? config.monitoring().zone() : "");
+        monitor.watchReplication(compression);
         NodeIntroduction introduction = new NodeIntroduction(
                 config, NodeIntroduction.capacity(config, space), admin == null ? null : admin.key());
         Member self = config.node().self();
@@ -256,6 +261,7 @@ public final class BrokerProcess implements AutoCloseable {
                         .withIneligibility(space::closedBecause)
                         .withIntroduction(introduction, why -> refused(data, why))
                         .withBootId(BootId.read()))
+                .withCompression(compression)
                 .withTls(raftTls)));
     }
 

@@ -10,6 +10,7 @@ import io.ringmq.broker.feature.WriteGate;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.raft.RaftPeer;
+import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.remoting.Release;
 import io.ringmq.remoting.tls.TlsFiles;
 import io.ringmq.server.http.Monitoring;
@@ -35,6 +36,7 @@ public final class NodeMonitor implements Monitoring.Subject {
     private final Map<String, RingMonitor> rings = new ConcurrentHashMap<>();
     private final Map<String, Readiness> readiness = new ConcurrentHashMap<>();
     private volatile Consumer<Samples> grpc = samples -> {};
+    private volatile Consumer<Samples> replication = samples -> {};
 
     public NodeMonitor(
             BrokerConfig config,
@@ -66,6 +68,14 @@ public final class NodeMonitor implements Monitoring.Subject {
         grpc = figures;
     }
 
+    /** Reports what this node sends to other replicas from now on. */
+    public void watchReplication(ZoneCompression sent) {
+        replication = samples -> {
+            samples.counter("ringmq_raft_sent_bytes_total", "Bytes sent to other replicas.", sent.sentBytes());
+            samples.counter("ringmq_raft_sent_plain_bytes_total", "The same before compression.", sent.plainBytes());
+        };
+    }
+
     @Override
     public void collect(Samples all, Map<String, String> query) {
         Samples ofNode = all.with("cluster", config.node().clusterName())
@@ -75,6 +85,7 @@ public final class NodeMonitor implements Monitoring.Subject {
         ofNode.security(node.securityWarning() != null, access.refusals(), node.certificateExpires());
         ofNode.renewal(certificates);
         disk(ofNode);
+        replication.accept(ofNode);
         grpc.accept(ofNode);
         Names names = Names.of(config.monitoring().maxNames(), query);
         // To RocketMQ a ring is one broker, whose name is its node_id.

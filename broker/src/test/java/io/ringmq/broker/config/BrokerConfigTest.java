@@ -98,7 +98,7 @@ class BrokerConfigTest {
 
     @Test
     void hasFewKeysAndDocumentsThemAll() throws IOException {
-        assertTrue(Keys.ALL.size() <= 68, () -> Keys.ALL.size() + " keys");
+        assertTrue(Keys.ALL.size() <= 70, () -> Keys.ALL.size() + " keys");
         String documented = Files.readString(TABLE);
         if ("1".equals(System.getenv("RINGMQ_REWRITE"))) {
             String head = documented.substring(

@@ -18,7 +18,8 @@ import java.util.zip.CRC32C;
  *  4       4     CRC32C over bytes 8..15+n
  *  8       1     1 request, 2 response
  *  9       1     message code
- *  10      2     0
+ *  10      1     1 if the message is compressed, see {@link FrameCompressor}; else 0
+ *  11      1     0
  *  12      4     correlation: a response carries that of its request
  *  16      n     the message, protobuf
  * </pre>
@@ -30,6 +31,8 @@ final class FrameEncoder {
 
     static final int HEADER_BYTES = 16;
     static final int CHECKED_FROM = 8;
+    static final int FLAGS = 10;
+    static final byte COMPRESSED = 1;
     static final byte REQUEST = 1;
     static final byte RESPONSE = 2;
 
@@ -38,15 +41,21 @@ final class FrameEncoder {
     static ByteBuf encode(ByteBufAllocator allocator, byte direction, MessageKind kind, int correlation, Message body) {
         int bodyBytes = body.getSerializedSize();
         ByteBuf frame = allocate(allocator, HEADER_BYTES + bodyBytes);
-        frame.writeInt(bodyBytes).writeInt(0);
+        frame.writeZero(CHECKED_FROM);
         frame.writeByte(direction).writeByte(kind.code()).writeShort(0).writeInt(correlation);
         writeBody(frame, bodyBytes, body);
-        CRC32C crc = new CRC32C();
-        crc.update(frame.nioBuffer(CHECKED_FROM, HEADER_BYTES - CHECKED_FROM + bodyBytes));
-        return frame.setInt(4, (int) crc.getValue());
+        return seal(frame);
     }
 
-    private static ByteBuf allocate(ByteBufAllocator allocator, int bytes) {
+    /** Fills in length and checksum. */
+    static ByteBuf seal(ByteBuf frame) {
+        int bodyBytes = frame.readableBytes() - HEADER_BYTES;
+        CRC32C crc = new CRC32C();
+        crc.update(frame.nioBuffer(CHECKED_FROM, HEADER_BYTES - CHECKED_FROM + bodyBytes));
+        return frame.setInt(0, bodyBytes).setInt(4, (int) crc.getValue());
+    }
+
+    static ByteBuf allocate(ByteBufAllocator allocator, int bytes) {
         try {
             return allocator.directBuffer(bytes, bytes);
         } catch (OutOfMemoryError e) {

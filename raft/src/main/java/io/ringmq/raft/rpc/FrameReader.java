@@ -22,12 +22,14 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
     }
 
     private final int maxFrameBytes;
+    private final FrameCompressor compressor;
     private final Receiver receiver;
     private final ByteBuffer header = ByteBuffer.allocate(FrameEncoder.HEADER_BYTES);
     private byte @Nullable [] body;
     private int bodyFilled;
 
-    FrameReader(int maxFrameBytes, Receiver receiver) {
+    FrameReader(int maxFrameBytes, FrameCompressor compressor, Receiver receiver) {
+        this.compressor = compressor;
         this.maxFrameBytes = maxFrameBytes;
         this.receiver = receiver;
     }
@@ -82,14 +84,17 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
         byte direction = header.get(8);
         MessageKind kind = MessageKind.of(header.get(9));
         int correlation = header.getInt(12);
+        boolean compressed = header.get(FrameEncoder.FLAGS) == FrameEncoder.COMPRESSED;
         header.clear();
         body = null;
         bodyFilled = 0;
-        receiver.received(direction, kind, correlation, kind.parse(bytes));
+        receiver.received(
+                direction, kind, correlation, kind.parse(compressed ? compressor.expand(bytes, maxFrameBytes) : bytes));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        compressor.close();
         receiver.closed();
         context.fireChannelInactive();
     }

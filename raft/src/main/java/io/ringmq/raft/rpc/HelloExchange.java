@@ -11,7 +11,6 @@ import io.ringmq.store.FatalErrors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *  0       4     magic "RQRF"
  *  4       2     protocol version, 1
  *  6       1     lane: 1 data, 2 control, 3 copy
- *  7       1     0
+ *  7       1     a mark of the sender's zone, see {@link ZoneCompression}; 0 for none
  * </pre>
  *
  * <p>Anything else, or nothing in time, closes the connection.
@@ -38,22 +37,29 @@ final class HelloExchange extends ByteToMessageDecoder {
     /** How long the exchange may take in plain text. */
     static final int TIMEOUT_MS = 3000;
 
+    /** Called on the event loop when the hello is good; what it returns receives the messages. */
+    interface Established {
+        FrameReader.Receiver on(Channel channel, Lane lane, FrameCompressor compressor);
+    }
+
     private final @Nullable Lane wanted;
     private final int timeoutMs;
     private final int maxFrameBytes;
-    private final BiFunction<Channel, Lane, FrameReader.Receiver> established;
+    private final ZoneCompression compression;
+    private final Established established;
     private boolean done;
 
     /**
      * @param wanted the lane to ask for, or null to be asked
      * @param timeoutMs from the connection to the end of the exchange
-     * @param established called on the event loop when the hello is good; what it returns receives the messages
      */
     HelloExchange(
             @Nullable Lane wanted,
             int timeoutMs,
             int maxFrameBytes,
-            BiFunction<Channel, Lane, FrameReader.Receiver> established) {
+            ZoneCompression compression,
+            Established established) {
+        this.compression = compression;
         this.wanted = wanted;
         this.timeoutMs = timeoutMs;
         this.maxFrameBytes = maxFrameBytes;
@@ -76,9 +82,9 @@ final class HelloExchange extends ByteToMessageDecoder {
                         TimeUnit.MILLISECONDS);
     }
 
-    private static void send(ChannelHandlerContext context, Lane lane) {
+    private void send(ChannelHandlerContext context, Lane lane) {
         ByteBuf hello = context.alloc().directBuffer(BYTES);
-        hello.writeInt(MAGIC).writeShort(VERSION).writeByte(lane.code()).writeByte(0);
+        hello.writeInt(MAGIC).writeShort(VERSION).writeByte(lane.code()).writeByte(compression.mark());
         context.writeAndFlush(hello);
     }
 
@@ -95,14 +101,16 @@ final class HelloExchange extends ByteToMessageDecoder {
             throw new MalformedFrameException("Raft protocol version " + version + ", this node speaks " + VERSION);
         }
         Lane lane = Lane.of(bytes.readByte());
-        bytes.readByte();
+        byte peerMark = bytes.readByte();
         if (wanted == null) {
             send(context, lane);
         } else if (wanted != lane) {
             throw new MalformedFrameException("the peer answered for lane " + lane + " instead of " + wanted);
         }
         done = true;
-        FrameReader reader = new FrameReader(maxFrameBytes, established.apply(context.channel(), lane));
+        FrameCompressor compressor = compression.forConnection(lane, peerMark);
+        FrameReader reader =
+                new FrameReader(maxFrameBytes, compressor, established.on(context.channel(), lane, compressor));
         // Removing this decoder passes on what it has not consumed.
         context.pipeline().addAfter(context.name(), "frames", reader).remove(this);
     }

@@ -29,7 +29,7 @@ final class PeerConnection {
     private static final int FIRST_PAUSE_MS = 50;
     private static final int LONGEST_PAUSE_MS = 500;
 
-    private record Established(Channel channel, PendingCalls calls) {}
+    private record Established(Channel channel, PendingCalls calls, FrameCompressor compressor) {}
 
     private final Endpoint peer;
     private final Lane lane;
@@ -53,7 +53,12 @@ final class PeerConnection {
      *
      * @param maxFrameBytes largest message accepted
      */
-    record Terms(int maxFrameBytes, Silence silence, Handshakes handshakes, Refusals refusals) {}
+    record Terms(
+            int maxFrameBytes,
+            Silence silence,
+            Handshakes handshakes,
+            Refusals refusals,
+            ZoneCompression compression) {}
 
     /** @param template event loops and options; the handler is set here */
     PeerConnection(Endpoint peer, Lane lane, Bootstrap template, Terms terms, Runnable onEstablished) {
@@ -71,7 +76,11 @@ final class PeerConnection {
                 int timeoutMs = encrypted ? Handshakes.TIMEOUT_MS : HelloExchange.TIMEOUT_MS;
                 channel.pipeline()
                         .addLast(new HelloExchange(
-                                lane, timeoutMs, terms.maxFrameBytes(), (ready, same) -> established(ready)))
+                                lane,
+                                timeoutMs,
+                                terms.maxFrameBytes(),
+                                terms.compression(),
+                                (ready, same, compressor) -> established(ready, compressor)))
                         .addLast(new CloseOnError(terms.refusals()));
             }
         });
@@ -114,11 +123,11 @@ final class PeerConnection {
         return InetSocketAddress.createUnresolved(MemberHosts.host(peer), peer.getPort());
     }
 
-    private FrameReader.Receiver established(Channel channel) {
+    private FrameReader.Receiver established(Channel channel, FrameCompressor compressor) {
         PendingCalls calls = new PendingCalls(channel, lane, terms.silence(), this::disconnected);
         synchronized (this) {
             pauseMs = FIRST_PAUSE_MS;
-            established = new Established(channel, calls);
+            established = new Established(channel, calls, compressor);
             tlsProblem = "";
             if (reported != null) {
                 reported = null;
@@ -177,7 +186,8 @@ final class PeerConnection {
             throw new RemotingException(peer + " leaves too many bytes unanswered");
         }
         int correlation = nextCorrelation.getAndIncrement();
-        ByteBuf frame = FrameEncoder.encode(channel.alloc(), FrameEncoder.REQUEST, kind, correlation, request);
+        ByteBuf frame = current.compressor()
+                .compress(FrameEncoder.encode(channel.alloc(), FrameEncoder.REQUEST, kind, correlation, request));
         long deadlineNanos = terms.silence().nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         PendingCalls.Call call = new PendingCalls.Call(callback, deadlineNanos, sizeBytes);
         try {

@@ -143,13 +143,14 @@ public final class RaftTransport implements AutoCloseable {
         }
         int timeoutMs = takesTls ? Handshakes.TIMEOUT_MS : HelloExchange.TIMEOUT_MS;
         channel.pipeline()
-                .addLast(new HelloExchange(null, timeoutMs, options.maxFrameBytes(), this::admitted))
+                .addLast(new HelloExchange(
+                        null, timeoutMs, options.maxFrameBytes(), options.compression(), this::admitted))
                 .addLast(new CloseOnError(refusals));
     }
 
-    private FrameReader.Receiver admitted(Channel channel, Lane lane) {
+    private FrameReader.Receiver admitted(Channel channel, Lane lane, FrameCompressor compressor) {
         newcomers.left(channel);
-        return new ServerConnection(channel, lane, dispatcher);
+        return new ServerConnection(channel, lane, compressor, dispatcher);
     }
 
     /**
@@ -201,7 +202,7 @@ public final class RaftTransport implements AutoCloseable {
     }
 
     private PeerConnection.Terms terms() {
-        return new PeerConnection.Terms(options.maxFrameBytes(), silence, handshakes, refusals);
+        return new PeerConnection.Terms(options.maxFrameBytes(), silence, handshakes, refusals, options.compression());
     }
 
     /** Serves copies of a group from now on. */
@@ -348,5 +349,11 @@ public final class RaftTransport implements AutoCloseable {
      * @param tls how connections are encrypted
      */
     public record TransportOptions(
-            Endpoint self, String bindAddress, int ioThreads, int rpcThreads, int maxFrameBytes, RaftTls tls) {}
+            Endpoint self,
+            String bindAddress,
+            int ioThreads,
+            int rpcThreads,
+            int maxFrameBytes,
+            RaftTls tls,
+            ZoneCompression compression) {}
 }

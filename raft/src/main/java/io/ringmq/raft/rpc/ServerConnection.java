@@ -15,10 +15,12 @@ final class ServerConnection implements FrameReader.Receiver {
 
     private final Channel channel;
     private final Lane lane;
+    private final FrameCompressor compressor;
     private final RequestDispatcher dispatcher;
     private final Map<String, Entries> entries = new HashMap<>();
 
-    ServerConnection(Channel channel, Lane lane, RequestDispatcher dispatcher) {
+    ServerConnection(Channel channel, Lane lane, FrameCompressor compressor, RequestDispatcher dispatcher) {
+        this.compressor = compressor;
         this.channel = channel;
         this.lane = lane;
         this.dispatcher = dispatcher;
@@ -59,7 +61,8 @@ final class ServerConnection implements FrameReader.Receiver {
             throw new IllegalStateException(response.getClass() + " is no response");
         }
         channel.writeAndFlush(
-                FrameEncoder.encode(channel.alloc(), FrameEncoder.RESPONSE, kind, correlation, response),
+                compressor.compress(
+                        FrameEncoder.encode(channel.alloc(), FrameEncoder.RESPONSE, kind, correlation, response)),
                 channel.voidPromise());
     }
 

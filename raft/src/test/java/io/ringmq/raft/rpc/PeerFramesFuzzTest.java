@@ -108,7 +108,8 @@ class PeerFramesFuzzTest {
                 .writeInt(checked.length + FrameEncoder.CHECKED_FROM - FrameEncoder.HEADER_BYTES)
                 .writeInt((int) crc.getValue())
                 .writeBytes(checked);
-        EmbeddedChannel channel = new EmbeddedChannel(new FrameReader(MAX_FRAME_BYTES, new Ignoring()));
+        EmbeddedChannel channel = new EmbeddedChannel(
+                new FrameReader(MAX_FRAME_BYTES, new FrameCompressor(true, (plain, sent) -> {}), new Ignoring()));
         try {
             channel.writeInbound(frame);
         } finally {

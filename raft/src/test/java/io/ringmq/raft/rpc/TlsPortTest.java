@@ -54,8 +54,8 @@ class TlsPortTest {
 
     private Node serve(String host, RaftTls tls) throws IOException {
         Endpoint self = new Endpoint(host, FreePorts.take());
-        RaftTransport transport =
-                RaftTransport.start(new TransportOptions(self, host, 1, 1, MAX_FRAME_BYTES, tls), System::nanoTime);
+        RaftTransport transport = RaftTransport.start(
+                new TransportOptions(self, host, 1, 1, MAX_FRAME_BYTES, tls, ZoneCompression.in("")), System::nanoTime);
         resources.add(transport);
         transport.admit("ring", List.of(new Endpoint("127.0.0.1", 1), new Endpoint("127.0.0.2", 1)));
         return new Node(self, transport);

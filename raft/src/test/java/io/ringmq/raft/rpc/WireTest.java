@@ -42,7 +42,14 @@ class WireTest {
     void start() throws IOException {
         port = FreePorts.take();
         transport = RaftTransport.start(
-                new TransportOptions(new Endpoint("127.0.0.1", port), "127.0.0.1", 1, 1, MAX_FRAME_BYTES, RaftTls.NONE),
+                new TransportOptions(
+                        new Endpoint("127.0.0.1", port),
+                        "127.0.0.1",
+                        1,
+                        1,
+                        MAX_FRAME_BYTES,
+                        RaftTls.NONE,
+                        ZoneCompression.in("")),
                 System::nanoTime);
     }
 
@@ -153,7 +160,8 @@ class WireTest {
         byte[] one = frame(FrameEncoder.REQUEST, MessageKind.APPEND_ENTRIES, 7, append);
         for (int piece : new int[] {1, 3, 16, 17, 1000, 5000}) {
             List<Message> received = new ArrayList<>();
-            EmbeddedChannel channel = new EmbeddedChannel(new FrameReader(MAX_FRAME_BYTES, collector(received)));
+            EmbeddedChannel channel = new EmbeddedChannel(new FrameReader(
+                    MAX_FRAME_BYTES, new FrameCompressor(false, (plain, sent) -> {}), collector(received)));
             byte[] both = ByteBuffer.allocate(2 * one.length).put(one).put(one).array();
             for (int from = 0; from < both.length; from += piece) {
                 channel.writeInbound(
