@@ -11,6 +11,7 @@ import io.ringmq.broker.send.Send;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.Sent;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.table.RowLimits;
 import io.ringmq.remoting.message.BatchEntry;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.Priorities;
@@ -134,6 +135,10 @@ final class RingSends {
     }
 
     private static int queueOf(SentMessage message, @Nullable TopicConfig topic) {
+        if (topic != null && topic.compacted()) {
+            // As the leader does, so that each message of a batch is answered with its own offset.
+            return RowLimits.queueOf(RowLimits.keyOf(message.properties()), topic);
+        }
         if (message.hasGroup()) {
             return message.system().getQueueId();
         }

@@ -9,6 +9,7 @@ import io.ringmq.broker.pop.PopView;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.table.RowView;
 import io.ringmq.broker.timer.Timers;
 import io.ringmq.broker.traffic.Traffic;
 import io.ringmq.broker.traffic.Traffic.Flow;
@@ -34,6 +35,7 @@ public final class ServiceMetrics {
     private final Transactions transactions;
     private final ConsumerLag lag;
     private final Budgets budgets;
+    private final RowView rows;
 
     public ServiceMetrics(
             SharedState state,
@@ -42,6 +44,7 @@ public final class ServiceMetrics {
             Timers timers,
             Transactions transactions,
             PopView pops,
+            RowView rows,
             Budgets budgets) {
         this.state = state;
         this.traffic = traffic;
@@ -49,6 +52,7 @@ public final class ServiceMetrics {
         this.timers = timers;
         this.transactions = transactions;
         this.budgets = budgets;
+        this.rows = rows;
         lag = new ConsumerLag(state, traffic, clients, pops);
     }
 
@@ -112,6 +116,9 @@ public final class ServiceMetrics {
                 state.groups().size());
         samples.gauge("rocketmq_timing_messages", "Timed messages that wait.", timers.pending());
         samples.gauge("rocketmq_half_messages", "Open transactions.", transactions.pendingCount());
+        samples.gauge("ringmq_compacted_keys", "Keys with a value in compacted topics.", rows.keys());
+        samples.gauge(
+                "ringmq_compacted_tombstones", "Deleted keys that compacted topics still keep.", rows.tombstones());
         for (Flow flow : bounded(deadLetters(topics), names)) {
             Names.subscription(samples, flow.topic(), flow.group())
                     .counter(

@@ -399,6 +399,13 @@ final class RingFeatures {
 
     ServiceMetrics metrics() {
         return new ServiceMetrics(
-                parts.shared(), traffic, membership, parts.timers(), parts.transactions(), parts.pops(), budgets());
+                parts.shared(),
+                traffic,
+                membership,
+                parts.timers(),
+                parts.transactions(),
+                parts.pops(),
+                parts.rows().view(),
+                budgets());
     }
 }

@@ -24,6 +24,8 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
 
     private record Due(String key, long offset) {}
 
+    private record Waiting(TopicRows topic, long sinceMs) {}
+
     ExpiredKeys(RowView view, RowMessages messages, WriteGate gate) {
         this.view = view;
         this.messages = messages;
@@ -43,20 +45,21 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
             nextMs = nowMs + FULL_PAUSE_MS;
             return new DeadlineScheduler.Round(records, results -> {});
         }
-        while (records.isEmpty()) {
-            TopicRows first = view.topics().stream()
-                    .min(Comparator.comparingLong(TopicRows::expiresFromMs))
-                    .orElse(null);
-            nextMs = first == null ? TopicRows.NEVER : first.expiresFromMs();
-            if (first == null || nextMs > nowMs) {
-                break;
-            }
-            due(first, nowMs).forEach(due -> add(records, first, due));
+        List<Waiting> waiting = view.topics().stream()
+                .map(topic -> new Waiting(topic, topic.expiresFromMs()))
+                .filter(one -> one.sinceMs <= nowMs)
+                .sorted(Comparator.comparingLong(Waiting::sinceMs))
+                .toList();
+        for (int i = 0; i < waiting.size() && records.size() < 2 * MAX_KEYS; i++) {
+            TopicRows topic = waiting.get(i).topic;
+            due(topic, nowMs, MAX_KEYS - records.size() / 2).forEach(due -> add(records, topic, due));
         }
+        nextMs =
+                view.topics().stream().mapToLong(TopicRows::expiresFromMs).min().orElse(TopicRows.NEVER);
         return new DeadlineScheduler.Round(records, results -> {});
     }
 
-    private List<Due> due(TopicRows topic, long nowMs) {
+    private List<Due> due(TopicRows topic, long nowMs, int most) {
         long fromMs = topic.takeExpiry();
         List<Due> due = new ArrayList<>();
         try {
@@ -70,7 +73,7 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
                                 topic.expiresAt(expiresMs);
                                 return expiresMs <= nowMs
                                         && due.add(new Due(RowKeys.keyOfExpiry(key), StateKeys.toLong(value)))
-                                        && due.size() < MAX_KEYS;
+                                        && due.size() < most;
                             });
         } catch (RuntimeException e) {
             topic.expiresAt(fromMs);

@@ -7,6 +7,7 @@ import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.TopicNames;
 import java.util.List;
@@ -48,6 +49,10 @@ public final class RowLimits {
     public static String keyOf(String properties) {
         String key = Objects.requireNonNullElse(RowProperties.key(properties), "");
         requireKey(key);
+        // The broker goes by the first one, and consumers would go by the last.
+        if (!key.equals(MessageProperties.parse(properties).get(PropertyNames.KEYS))) {
+            throw illegal("a message has one key; set the property KEYS once");
+        }
         String tombstone = MessageProperties.find(properties, RowProperties.TOMBSTONE);
         if (tombstone != null && !TOMBSTONE_VALUES.contains(tombstone)) {
             throw illegal("the property " + RowProperties.TOMBSTONE + " is true to delete the key, or false");

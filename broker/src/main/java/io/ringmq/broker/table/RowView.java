@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,6 +178,22 @@ public final class RowView {
                 queues.stream().mapToLong(QueueFigures::bytes).sum(),
                 ofFirst.endOffset(),
                 ofFirst.droppedBelow());
+    }
+
+    /** The keys that have a value, in all compacted topics. From memory. */
+    public long keys() {
+        return written().mapToLong(QueueFigures::keys).sum();
+    }
+
+    /** The tombstones of all compacted topics. From memory. */
+    public long tombstones() {
+        return written().mapToLong(QueueFigures::tombstones).sum();
+    }
+
+    private Stream<QueueFigures> written() {
+        return topics.values().stream()
+                .flatMap(topic -> topic.queues().stream())
+                .map(queue -> queue.written);
     }
 
     /** The compacted topics that have or had messages. */

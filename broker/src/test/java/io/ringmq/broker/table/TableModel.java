@@ -1,0 +1,169 @@
+package io.ringmq.broker.table;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.step.StepCommand;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Compacted topics as maps, and what the records of {@link TableSimulationTest} do to them. */
+final class TableModel {
+    /** By name. */
+    final Map<String, Table> tables = new TreeMap<>();
+    /** By id, with those that were deleted. */
+    final Map<Integer, Table> everMade = new HashMap<>();
+
+    long committed = -1;
+    long outbox;
+    /** What each numbered step came to: the offsets of its messages, or nothing for a conflict. */
+    private final Map<Long, Optional<List<Long>>> outcomes = new HashMap<>();
+
+    /**
+     * A message.
+     *
+     * @param value null for a tombstone
+     */
+    record Change(
+            String table, int queueId, String key, @Nullable String value, long expiresMs) {}
+
+    /** A message with its offset. */
+    record Held(Change change, long offset) {
+        @Override
+        public String toString() {
+            return describe(change.key, change.queueId, offset, change.value, change.expiresMs);
+        }
+    }
+
+    static final class Table {
+        final int id;
+        final TreeMap<String, Held> rows = new TreeMap<>();
+        final List<List<Change>> queues = new ArrayList<>();
+        final long[] droppedBelow;
+
+        Table(int id, int queueCount) {
+            this.id = id;
+            droppedBelow = new long[queueCount];
+            IntStream.range(0, queueCount).forEach(queueId -> queues.add(new ArrayList<>()));
+        }
+
+        /** What a reader of every message of queue 0 below an offset holds. */
+        Map<String, String> valuesBelow(long offset) {
+            Map<String, String> values = new TreeMap<>();
+            queues.get(0).stream()
+                    .limit(offset)
+                    .forEach(change -> values.compute(change.key, (key, old) -> change.value));
+            return values;
+        }
+    }
+
+    static String describe(String key, int queueId, long offset, @Nullable String value, long expiresMs) {
+        return key + "=" + value + " at " + queueId + "/" + offset + " until " + expiresMs;
+    }
+
+    void create(String name, int topicId, int queues) {
+        tables.put(name, new Table(topicId, queues));
+        everMade.put(topicId, table(name));
+    }
+
+    Table table(String name) {
+        return Objects.requireNonNull(tables.get(name));
+    }
+
+    long append(Change change) {
+        Table table = table(change.table);
+        List<Change> queue = table.queues.get(change.queueId);
+        queue.add(change);
+        if (change.value != null || table.rows.containsKey(change.key)) {
+            table.rows.put(change.key, new Held(change, queue.size() - 1L));
+        }
+        return queue.size() - 1L;
+    }
+
+    long version(String table, String key, long nowMs) {
+        Held held = table(table).rows.get(key);
+        boolean absent = held == null
+                || held.change.value == null
+                || (held.change.expiresMs != 0 && held.change.expiresMs <= nowMs);
+        return held == null || absent ? 0 : held.offset + 1;
+    }
+
+    /** The offsets of the changes and of one message to the outbox; nothing for a conflict. */
+    Optional<List<Long>> step(StepCommand step, List<Change> changes) {
+        long number = Objects.requireNonNull(step.numbers()).first();
+        return outcomes.computeIfAbsent(number, first -> {
+            boolean holds = step.conditions().stream()
+                            .allMatch(one -> one.expectedVersion() < 0
+                                    || one.expectedVersion() == version(one.table(), one.key(), step.timeMs()))
+                    && step.progress().stream().allMatch(one -> committed < 0 || committed == one.expectedOffset());
+            if (!holds) {
+                return Optional.empty();
+            }
+            step.progress().forEach(one -> committed = one.nextOffset());
+            List<Long> offsets = new ArrayList<>();
+            changes.forEach(change -> offsets.add(append(change)));
+            offsets.add(outbox++);
+            return Optional.of(offsets);
+        });
+    }
+
+    /** Returns whether the key has expired. */
+    boolean expire(RowCommand.Expire expiry, long proposedMs) {
+        Table table = table(expiry.topic());
+        Held held = table.rows.get(expiry.key());
+        if (table.id != expiry.topicId()
+                || held == null
+                || held.offset != expiry.offset()
+                || held.change.expiresMs == 0) {
+            return false;
+        }
+        assertTrue(held.change.expiresMs <= proposedMs, "no key expires early");
+        append(new Change(expiry.topic(), held.change.queueId, expiry.key(), null, 0));
+        return true;
+    }
+
+    /** Returns how many tombstones have gone. */
+    int drop(RowCommand.Drop drop) {
+        Table table = table(drop.topic());
+        int dropped = 0;
+        for (RowCommand.Tombstone tombstone : drop.tombstones()) {
+            Held held =
+                    new Held(new Change(drop.topic(), drop.queueId(), tombstone.key(), null, 0), tombstone.offset());
+            if (table.id == drop.topicId() && table.rows.remove(tombstone.key(), held)) {
+                table.droppedBelow[drop.queueId()] = Math.max(table.droppedBelow[drop.queueId()], held.offset + 1);
+                dropped++;
+            }
+        }
+        return dropped;
+    }
+
+    /** All that a replica shows; see {@link TableReplica#describe}. */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>(List.of("committed " + committed + ", outbox " + outbox));
+        tables.forEach((name, table) -> {
+            List<Held> live = table.rows.values().stream()
+                    .filter(held -> held.change.value != null)
+                    .toList();
+            lines.add(
+                    name + " " + table.id + " has " + live.size() + " and " + (table.rows.size() - live.size()) + live);
+            for (int queueId = 0; queueId < table.queues.size(); queueId++) {
+                int queue = queueId;
+                int end = table.queues.get(queueId).size();
+                List<Held> rows = table.rows.values().stream()
+                        .filter(held -> held.change.queueId == queue)
+                        .sorted(Comparator.comparingLong(Held::offset))
+                        .toList();
+                lines.add("from " + (rows.isEmpty() ? end : rows.get(0).offset) + " to " + end + ", dropped "
+                        + table.droppedBelow[queueId] + rows);
+            }
+        });
+        return lines;
+    }
+}

@@ -1,0 +1,148 @@
+package io.ringmq.broker.table;
+
+import static io.ringmq.broker.step.TestSteps.commit;
+import static io.ringmq.broker.step.TestSteps.createTable;
+import static io.ringmq.broker.step.TestSteps.delete;
+import static io.ringmq.broker.step.TestSteps.put;
+import static io.ringmq.broker.step.TestSteps.value;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.step.Step;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.RowProperties;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tombstones come by expiry and go by the leader's records, without the faults that other stores have had there. */
+class TombstonesTest {
+    private static final long DAY_MS = 86_400_000;
+
+    private TestRing ring = new TestRing();
+
+    @BeforeEach
+    void open() {
+        createTable(ring, "t");
+        ring.createTopic("filler", 1);
+    }
+
+    @AfterEach
+    void close() {
+        ring.close();
+    }
+
+    private RowView rows() {
+        return ring.parts().rows().view();
+    }
+
+    private RowPage from(long offset) {
+        return rows().from("t", 0, offset, Long.MAX_VALUE, 1_000, 1 << 20);
+    }
+
+    /** Retention takes all that was written so far. */
+    private void loseLog() {
+        for (long bytes = 0; bytes <= 2 * TestRing.SEGMENT_BYTES; bytes += 60_000) {
+            ring.send("filler", "x".repeat(60_000), "").answer(ResponseCode.SUCCESS);
+        }
+        ring.deleteSegments();
+        pass(0);
+    }
+
+    private void pass(long timeMs) {
+        ring.setForwardMs += timeMs;
+        ring.timer.advance(2 * TombstoneSweep.LOOK_EVERY_MS);
+    }
+
+    /** Kafka's tombstones go by their age, so a reader that has the value from the log can miss them. */
+    @Test
+    void aDeletedKeyNeverComesBackSinceItsTombstoneOutlastsTheLog() {
+        commit(ring, put("t", "k", "v"));
+        commit(ring, delete("t", "k"));
+        pass(10 * DAY_MS);
+        assertEquals(1, rows().tombstones(), "the log still has the value");
+        loseLog();
+        pass(DAY_MS - 60_000);
+        assertTrue(from(1).rows().get(0).tombstone());
+        pass(60_000);
+        assertEquals(List.of(), from(0).rows());
+        assertNull(value(ring, "t", "k"));
+        assertEquals(0, Objects.requireNonNull(rows().figures("t")).bytes());
+    }
+
+    /** etcd #18089 lost a deletion at exactly the compacted revision, and #17529 let slow watchers skip. */
+    @Test
+    void aSlowWatcherNeverSkipsInSilenceEvenExactlyAtTheDroppedTombstone() {
+        commit(ring, put("t", "k", "v"), put("t", "l", "v"));
+        long deletedAt = commit(ring, delete("t", "k")).get(0) - 1;
+        loseLog();
+        commit(ring, delete("t", "l"));
+        pass(DAY_MS);
+        assertTrue(from(deletedAt).droppedBelow() > deletedAt, "one that was about to read it has to begin again");
+        RowPage behind = from(deletedAt + 1);
+        assertEquals(deletedAt + 1, behind.droppedBelow(), "one that has read it goes on");
+        assertEquals(List.of("l"), behind.rows().stream().map(Row::key).toList());
+    }
+
+    @Test
+    void aKeyThatIsWrittenAgainOutlivesTheDropOfItsTombstone() {
+        commit(ring, put("t", "k", "v"));
+        commit(ring, delete("t", "k"));
+        loseLog();
+        ring.beforeNextProposal(() -> commit(ring, put("t", "k", "again")));
+        pass(DAY_MS);
+        assertEquals("again", value(ring, "t", "k"));
+    }
+
+    @Test
+    void expiredKeysGetTombstonesAlsoFromALaterLeader() {
+        int keys = ExpiredKeys.MAX_KEYS + 1;
+        for (int i = 0; i < keys; i++) {
+            commit(ring, put("t", "k" + i, "v", Step.Write.ANY, 1_000));
+        }
+        ring = ring.restarted("1s");
+        ring.timer.advance(999);
+        assertEquals(keys, rows().keys());
+        ring.timer.advance(1);
+        assertEquals(List.of(0L, (long) keys), List.of(rows().keys(), rows().tombstones()));
+        assertEquals(
+                RowProperties.EXPIRED,
+                MessageProperties.find(from(0).rows().get(0).decoded().properties(), RowProperties.TOMBSTONE));
+    }
+
+    @Test
+    void aRenewalThatOvertakesTheExpiryKeepsItsKey() {
+        commit(ring, put("t", "lease", "one", Step.Write.ANY, 1_000));
+        ring.beforeNextProposal(() -> commit(ring, put("t", "lease", "two", Step.Write.ANY, 5_000)));
+        ring.timer.advance(2_000);
+        assertEquals("two", value(ring, "t", "lease"));
+        assertEquals(2, from(0).endOffset());
+        ring.timer.advance(4_000);
+        assertEquals(1, rows().tombstones());
+    }
+
+    @Test
+    void aRangePassesOnlySoManyDeadKeysAtATime() {
+        for (int first = 0; first <= RowView.MAX_DEAD_KEYS; first += 100) {
+            commit(
+                    ring,
+                    IntStream.range(first, first + 100)
+                            .mapToObj(i -> put("t", "p/" + i, "v", Step.Write.ANY, 1))
+                            .toArray(Step.Write[]::new));
+        }
+        commit(ring, put("t", "p", "v"), put("t", "p/z", "v"), put("t", "q", "v"));
+        long laterMs = ring.timer.millis() + 1;
+        RowPage first = rows().range("t", "p/", "a", 10, 1 << 20, laterMs);
+        assertTrue(first.rows().isEmpty() && first.more());
+        RowPage second = rows().range("t", "p/", first.lastKey(), 10, 1 << 20, laterMs);
+        assertEquals(List.of("p/z"), second.rows().stream().map(Row::key).toList());
+        assertFalse(second.more());
+    }
+}
