@@ -48,7 +48,8 @@ export type Finding = {
   link: { kind: "ring" | "node" | "group" | "dead-letters"; name: string } | null;
 };
 
-export type Rings = { nodes: Node[]; zones: Zone[]; rings: Ring[] };
+export type Rings = { nodes: Node[]; zones: Zone[]; rings: Ring[]; foreignBrokers: ForeignBroker[] };
+export type ForeignBroker = { name: string; addresses: string[] };
 export type Node = {
   id: string;
   raftAddress: string;

@@ -119,6 +119,7 @@ export const zh = {
   Follow: "开始跟踪",
   Follower: "从节点",
   "Forced to disk": "已刷盘",
+  "Foreign brokers": "外部 Broker",
   Free: "可用",
   "Free disk": "可用磁盘",
   From: "开始时间",
@@ -374,6 +375,8 @@ export const zh = {
     "以上数据仅统计您的主题和消费组。查看图表和磁盘需要集群的 Get 权限。",
   "These nodes restart one after the other. Each waits until the others have caught up.":
     "以下节点将依次重启，每次都会先等待其他节点追平。",
+  "These brokers of Apache RocketMQ are in the same cluster. No figure or action here includes them.":
+    "这些 Apache RocketMQ 的 Broker 位于同一集群。此处的数据和操作均不涉及它们。",
   "This body is marked as compressed, but cannot be decompressed. It is shown as it is stored.":
     "消息体标记为已压缩，但无法解压，此处按存储的原样显示。",
   "This client does not tell its threads.": "此客户端不提供线程信息。",

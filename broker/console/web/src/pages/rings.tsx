@@ -58,12 +58,28 @@ export function RingsPage({ name }: { name?: string }) {
               {shown.map((ring) => (
                 <RingCard key={ring.name} ring={ring} now={now} open={open} />
               ))}
+              {!name && data.foreignBrokers.length > 0 && <ForeignBrokers {...data} />}
             </>
           );
         }}
       </Loaded>
       {dialog}
     </>
+  );
+}
+
+function ForeignBrokers({ foreignBrokers }: Rings) {
+  return (
+    <Card title={t("Foreign brokers")}>
+      <p>{t("These brokers of Apache RocketMQ are in the same cluster. No figure or action here includes them.")}</p>
+      <ul>
+        {foreignBrokers.map(({ name, addresses }) => (
+          <li key={name}>
+            <strong>{name}</strong> {addresses.join(", ")}
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 

@@ -1,15 +1,10 @@
 package io.ringmq.broker.feature;
 
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
-import io.ringmq.remoting.header.LeaderFields;
-import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.RequestCode;
-import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.cluster.BrokerKinds;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +25,7 @@ public final class ClusterNodes {
     private final Clock clock;
     private final Predicate<BrokerData> wanted;
     private final MemberAddresses members;
+    private final BrokerKinds kinds;
     private List<String> known = List.of();
     private long knownUntilMs = Long.MIN_VALUE;
     private @Nullable CompletableFuture<List<String>> underWay;
@@ -52,6 +48,7 @@ public final class ClusterNodes {
         this.clock = clock;
         this.wanted = wanted;
         this.members = members;
+        this.kinds = new BrokerKinds((address, request) -> nameservers.invoke(address, request, TIMEOUT_MS));
     }
 
     /** Those of this node's ring. */
@@ -98,23 +95,19 @@ public final class ClusterNodes {
 
     /** The first nameserver to answer is believed. */
     private void ask(CompletableFuture<List<String>> asked) {
-        Command question = LeaderFields.plainRoute(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of()));
         CompletableFuture<?>[] answers = nameservers.addresses().stream()
-                .map(address ->
-                        nameservers.invoke(address, question, TIMEOUT_MS).thenAccept(answer -> learn(answer, asked)))
+                .map(address -> kinds.ask(address, this::isWanted)
+                        .thenAccept(all -> learn(all.rings().values(), asked)))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(answers).whenComplete((done, failure) -> asked.complete(end()));
     }
 
-    private void learn(Command answer, CompletableFuture<List<String>> asked) {
-        if (answer.code() != ResponseCode.SUCCESS) {
-            return;
-        }
-        Collection<BrokerData> brokers =
-                ClusterInfo.decode(answer.body()).brokerAddrTable().values();
+    private boolean isWanted(BrokerData broker) {
+        return broker.cluster().equals(identity.clusterName()) && wanted.test(broker);
+    }
+
+    private void learn(Collection<BrokerData> brokers, CompletableFuture<List<String>> asked) {
         List<String> others = brokers.stream()
-                .filter(broker -> broker.cluster().equals(identity.clusterName()))
-                .filter(wanted)
                 .flatMap(broker -> broker.brokerAddrs().values().stream())
                 .filter(address -> !address.equals(identity.clientAddress()))
                 .map(members.in(brokers))

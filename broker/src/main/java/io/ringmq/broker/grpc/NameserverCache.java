@@ -3,7 +3,6 @@ package io.ringmq.broker.grpc;
 import io.ringmq.broker.feature.Timer;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,11 +28,11 @@ final class NameserverCache<T> {
     /** For the other nameservers, once one has known an answer. */
     static final long GRACE_MS = 100;
 
-    private static final long TIMEOUT_MS = 1_000;
+    static final long TIMEOUT_MS = 1_000;
 
     private final GrpcRuntime runtime;
     private final Function<String, Command> question;
-    private final Function<ByteBuffer, Map<String, T>> decode;
+    private final Reading<T> decode;
     private final BinaryOperator<T> better;
     private final long maxBytes;
     private final Map<String, Known<T>> known = new ConcurrentHashMap<>();
@@ -43,17 +42,21 @@ final class NameserverCache<T> {
 
     private long bytes;
 
+    /** Makes of a successful answer what is known of each ring, by name. It may ask further questions. */
+    interface Reading<T> {
+        CompletableFuture<Map<String, T>> of(String nameserver, Command answer);
+    }
+
     private record Known<T>(Map<String, T> rings, long atMs, long bytes) {}
 
     /**
-     * @param decode an answer, by the names of rings
      * @param better chooses between two answers about one ring
      * @param maxBytes beyond it all is learned anew
      */
     NameserverCache(
             GrpcRuntime runtime,
             Function<String, Command> question,
-            Function<ByteBuffer, Map<String, T>> decode,
+            Reading<T> decode,
             BinaryOperator<T> better,
             long maxBytes) {
         this.runtime = runtime;
@@ -120,17 +123,23 @@ final class NameserverCache<T> {
             CompletableFuture<?>[] answers = runtime.nameservers().addresses().stream()
                     .map(address -> runtime.nameservers()
                             .invoke(address, request, TIMEOUT_MS)
-                            .thenAccept(this::heard))
+                            .thenCompose(answer -> read(address, answer)))
                     .toArray(CompletableFuture<?>[]::new);
             CompletableFuture.allOf(answers).whenComplete((done, failure) -> end());
         }
 
-        private void heard(Command answer) {
-            if (answer.code() != ResponseCode.SUCCESS && answer.code() != ResponseCode.TOPIC_NOT_EXIST) {
-                return;
-            }
+        private CompletableFuture<Void> read(String nameserver, Command answer) {
             int size = answer.body().remaining();
-            Map<String, T> told = answer.code() == ResponseCode.SUCCESS ? decode.apply(answer.body()) : Map.of();
+            if (answer.code() == ResponseCode.SUCCESS) {
+                return decode.of(nameserver, answer).thenAccept(told -> heard(told, size));
+            }
+            if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
+                heard(Map.of(), size);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+
+        private void heard(Map<String, T> told, int size) {
             synchronized (NameserverCache.this) {
                 if (rings.isEmpty() && !told.isEmpty()) {
                     Timer.Timeout unused = runtime.timer().after(GRACE_MS, this::end);

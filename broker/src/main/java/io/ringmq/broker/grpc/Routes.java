@@ -10,8 +10,8 @@ import io.ringmq.broker.ring.ServedRing;
 import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
+import io.ringmq.remoting.cluster.BrokerKinds;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
 import io.ringmq.remoting.message.TopicNames;
@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -40,23 +41,27 @@ final class Routes {
 
     private final ServedRings served;
     private final boolean hasNameservers;
+    private final BrokerKinds kinds;
     private final NameserverCache<Route.Part> topics;
     private final NameserverCache<BrokerData> cluster;
 
     Routes(ServedRings served, GrpcRuntime runtime) {
         this.served = served;
         hasNameservers = !runtime.nameservers().addresses().isEmpty();
+        kinds = new BrokerKinds(
+                (address, request) -> runtime.nameservers().invoke(address, request, NameserverCache.TIMEOUT_MS));
         topics = new NameserverCache<>(
                 runtime,
                 topic -> LeaderFields.plainRoute(
                         Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, new GetRouteInfoHeader(topic, true))),
-                body -> parts(TopicRoute.decode(body)),
+                this::partsOfRings,
                 (one, other) -> one.isLed() ? one : other,
                 runtime.heapBytes() / PART_OF_HEAP);
         cluster = new NameserverCache<>(
                 runtime,
-                any -> LeaderFields.plainRoute(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of())),
-                body -> ClusterInfo.decode(body).brokerAddrTable(),
+                any -> BrokerKinds.question(),
+                (nameserver, answer) ->
+                        kinds.sort(nameserver, answer, any -> true).thenApply(BrokerKinds.Listing::rings),
                 (one, other) -> isLed(one) ? one : other,
                 Long.MAX_VALUE);
     }
@@ -65,12 +70,22 @@ final class Routes {
         return ring.brokerAddrs().containsKey(RingIdentity.LEADER_ID);
     }
 
-    private Map<String, Route.Part> parts(TopicRoute route) {
+    /** Calls cannot travel to a foreign broker, so its queues are left out. */
+    private CompletableFuture<Map<String, Route.Part>> partsOfRings(String nameserver, Command answer) {
+        TopicRoute route = TopicRoute.decode(answer.body());
+        List<BrokerData> elsewhere = route.brokerDatas().stream()
+                .filter(broker -> served.find(broker.brokerName()) == null)
+                .toList();
+        return kinds.foreign(nameserver, answer, elsewhere).thenApply(foreign -> parts(route, foreign));
+    }
+
+    private Map<String, Route.Part> parts(TopicRoute route, Set<String> foreign) {
         Set<String> led = route.brokerDatas().stream()
                 .filter(Routes::isLed)
                 .map(BrokerData::brokerName)
                 .collect(Collectors.toSet());
         return route.queueDatas().stream()
+                .filter(data -> !foreign.contains(data.brokerName()))
                 .map(data -> new Route.Part(
                         data.brokerName(),
                         data.readQueueNums(),

@@ -8,6 +8,7 @@ import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -69,13 +70,23 @@ class RoutesTest implements Nameservers {
                 List.<BrokerData>of());
         Command answer = Command.request(0, Map.of())
                 .reply(rings.length == 0 ? ResponseCode.TOPIC_NOT_EXIST : ResponseCode.SUCCESS, null);
-        Objects.requireNonNull(asked.remove(nameserver)).complete(answer.withBody(route.encode()));
+        Objects.requireNonNull(asked.remove(nameserver))
+                .complete(RingMark.namingForeign(answer, List.of("broker-a")).withBody(route.encode()));
     }
 
     private void fail(String... nameservers) {
         Stream.of(nameservers)
                 .forEach(name -> Objects.requireNonNull(asked.remove(name))
                         .completeExceptionally(new CommandTimeoutException("silent")));
+    }
+
+    @Test
+    void theQueuesOfAForeignBrokerAreLeftOut() {
+        routes.of("orders", noting());
+        answer("a", "broker-a", "ring-0");
+        answer("b");
+
+        assertEquals(List.of("ring-0"), told);
     }
 
     /** Else the message groups would move to other queues. */

@@ -17,6 +17,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.SendHeaders.ReplyMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
@@ -79,18 +80,25 @@ class ReplyHandlerTest {
             lookups++;
             Map<String, BrokerData> brokers = Map.of(
                     "ring-0",
-                            broker(
-                                    "DefaultCluster",
-                                    Map.of(0L, "n1:1", 1L, TestRing.ADDRESS.getHostString() + ":10911")),
-                    "ring-0-standby", broker("DefaultCluster", Map.of(0L, "n1:1")),
-                    "ring-1", broker("DefaultCluster", Map.of(0L, "n2:1")),
-                    "foreign", broker("other", Map.of(0L, "n9:1")));
+                    broker(
+                            "ring-0",
+                            "DefaultCluster",
+                            Map.of(0L, "n1:1", 1L, TestRing.ADDRESS.getHostString() + ":10911")),
+                    "ring-0-standby",
+                    broker("ring-0-standby", "DefaultCluster", Map.of(0L, "n1:1")),
+                    "ring-1",
+                    broker("ring-1", "DefaultCluster", Map.of(0L, "n2:1")),
+                    "broker-a",
+                    broker("broker-a", "DefaultCluster", Map.of(0L, "apache:1")),
+                    "elsewhere",
+                    broker("elsewhere", "other", Map.of(0L, "n9:1")));
             return CompletableFuture.completedFuture(
-                    request.reply(ResponseCode.SUCCESS, null).withBody(new ClusterInfo(brokers, Map.of()).encode()));
+                    RingMark.namingForeign(request.reply(ResponseCode.SUCCESS, null), List.of("broker-a"))
+                            .withBody(new ClusterInfo(brokers, Map.of()).encode()));
         }
 
-        private BrokerData broker(String cluster, Map<Long, String> addresses) {
-            return new BrokerData(cluster, "name", addresses, null, false);
+        private BrokerData broker(String name, String cluster, Map<Long, String> addresses) {
+            return new BrokerData(cluster, name, addresses, null, false);
         }
     }
 

@@ -18,6 +18,7 @@ import io.ringmq.broker.transaction.Transacting.Half;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.ConnectionFailedException;
@@ -77,7 +78,8 @@ class ProducerQuestionsTest {
         @Override
         public CompletableFuture<Command> invoke(String address, Command request, long timeoutMs) {
             return CompletableFuture.completedFuture(
-                    request.reply(ResponseCode.SUCCESS, null).withBody(new ClusterInfo(BROKERS, Map.of()).encode()));
+                    RingMark.namingForeign(request.reply(ResponseCode.SUCCESS, null), List.of())
+                            .withBody(new ClusterInfo(BROKERS, Map.of()).encode()));
         }
     }
 

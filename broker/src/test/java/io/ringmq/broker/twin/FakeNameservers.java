@@ -3,6 +3,7 @@ package io.ringmq.broker.twin;
 import io.ringmq.broker.feature.Nameservers;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -41,7 +42,8 @@ public final class FakeNameservers implements Nameservers {
         }
         if (brokers != null && request.code() == RequestCode.GET_BROKER_CLUSTER_INFO) {
             return CompletableFuture.completedFuture(
-                    request.reply(ResponseCode.SUCCESS, null).withBody(new ClusterInfo(brokers, Map.of()).encode()));
+                    RingMark.namingForeign(request.reply(ResponseCode.SUCCESS, null), List.of())
+                            .withBody(new ClusterInfo(brokers, Map.of()).encode()));
         }
         told.add(request);
         return CompletableFuture.completedFuture(answers.apply(request));

@@ -37,6 +37,11 @@ public final class Admin implements AutoCloseable {
         return cluster.rings().stream().map(Ring::name).toList();
     }
 
+    /** Names of the brokers of Apache RocketMQ at the same nameservers, sorted. No call asks or changes them. */
+    public List<String> foreignBrokers() {
+        return cluster.foreignBrokers();
+    }
+
     public Topics topics() {
         return topics;
     }

@@ -47,12 +47,21 @@ final class Cluster implements AutoCloseable {
 
     /** The rings as they are now, sorted; at least one. */
     List<Ring> rings() {
-        if (closed.get()) {
-            throw new IllegalStateException("the admin client is closed");
-        }
+        requireOpen();
         return Ring.await(directory.rings()).values().stream()
                 .map(known -> new Ring(known, network.calls(), directory, timeoutMs))
                 .toList();
+    }
+
+    List<String> foreignBrokers() {
+        requireOpen();
+        return Ring.await(directory.foreign());
+    }
+
+    private void requireOpen() {
+        if (closed.get()) {
+            throw new IllegalStateException("the admin client is closed");
+        }
     }
 
     /** The ring that a message was found in. */

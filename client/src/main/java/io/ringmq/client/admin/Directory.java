@@ -5,13 +5,9 @@ import io.ringmq.client.call.ClientNetwork;
 import io.ringmq.client.internal.Failures;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
-import io.ringmq.remoting.header.LeaderFields;
-import io.ringmq.remoting.message.BrokerNames;
-import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.cluster.BrokerKinds;
+import io.ringmq.remoting.cluster.BrokerKinds.Listing;
 import io.ringmq.remoting.protocol.ConnectionClosedException;
-import io.ringmq.remoting.protocol.RequestCode;
-import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,43 +27,43 @@ final class Directory {
     private final ClientNetwork network;
     private final @Nullable String cluster;
     private final Set<String> chosen;
+    private final BrokerKinds kinds;
 
     /** @param chosen names of rings; empty for all */
     Directory(ClientNetwork network, @Nullable String cluster, Set<String> chosen) {
         this.network = network;
         this.cluster = cluster;
         this.chosen = chosen;
+        this.kinds = new BrokerKinds((address, request) -> network.invoke(address, request, TIMEOUT_MS));
     }
 
     /** The rings by name, at least one; fails with an {@link AdminException}. */
     CompletableFuture<Map<String, BrokerData>> rings() {
-        List<CompletableFuture<ClusterInfo>> asked =
-                network.nameservers().stream().map(this::ask).toList();
+        return listing().thenApply(this::select);
+    }
+
+    /** The names of Apache's brokers, of whatever cluster; fails with an {@link AdminException}. */
+    CompletableFuture<List<String>> foreign() {
+        return listing().thenApply(all -> List.copyOf(all.foreign().keySet()));
+    }
+
+    private CompletableFuture<Listing> listing() {
+        List<CompletableFuture<Listing>> asked =
+                network.nameservers().stream().map(kinds::ask).toList();
         CompletableFuture<Void> enough =
                 CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).copy();
-        for (CompletableFuture<ClusterInfo> answer : asked) {
-            var unused = answer.thenAccept(info -> {
-                if (!info.brokerAddrTable().isEmpty()) {
+        for (CompletableFuture<Listing> answer : asked) {
+            var unused = answer.thenAccept(listing -> {
+                if (!listing.rings().isEmpty()) {
                     network.calls().expire(enough, GRACE_MS, () -> new ClientException("a nameserver is slow", null));
                 }
             });
         }
-        return enough.handle((all, failure) -> select(merge(asked, Failures.cause(failure))));
+        return enough.handle((all, failure) -> merge(asked, Failures.cause(failure)));
     }
 
-    private CompletableFuture<ClusterInfo> ask(String address) {
-        Command request = LeaderFields.plainRoute(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of()));
-        return network.invoke(address, request, TIMEOUT_MS).thenApply(answer -> {
-            if (answer.code() != ResponseCode.SUCCESS) {
-                throw new ClientException(
-                        address + " answered " + answer.code() + " " + answer.remark() + "; is it a nameserver?", null);
-            }
-            return ClusterInfo.decode(answer.body());
-        });
-    }
-
-    private Map<String, BrokerData> merge(List<CompletableFuture<ClusterInfo>> asked, @Nullable Throwable failure) {
-        List<ClusterInfo> answers = asked.stream()
+    private Listing merge(List<CompletableFuture<Listing>> asked, @Nullable Throwable failure) {
+        List<Listing> answers = asked.stream()
                 .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
                 .map(CompletableFuture::join)
                 .toList();
@@ -75,15 +71,17 @@ final class Directory {
             throw silence(failure);
         }
         Map<String, BrokerData> rings = new TreeMap<>();
+        Map<String, BrokerData> foreign = new TreeMap<>();
+        answers.forEach(listing -> foreign.putAll(listing.foreign()));
         answers.stream()
-                .flatMap(info -> info.brokerAddrTable().values().stream())
-                .filter(ring -> !BrokerNames.isStandby(ring.brokerName()))
+                .flatMap(listing -> listing.rings().values().stream())
                 .forEach(ring -> rings.merge(
                         ring.brokerName(),
                         ring,
                         (one, other) ->
                                 one.brokerAddrs().size() < other.brokerAddrs().size() ? other : one));
-        return rings;
+        foreign.keySet().removeAll(rings.keySet());
+        return new Listing(rings, foreign);
     }
 
     private AdminException silence(@Nullable Throwable failure) {
@@ -95,7 +93,21 @@ final class Directory {
         return new AdminException(Reason.UNAVAILABLE, text, failure);
     }
 
-    private Map<String, BrokerData> select(Map<String, BrokerData> rings) {
+    private Map<String, BrokerData> select(Listing all) {
+        Map<String, BrokerData> rings = new TreeMap<>(all.rings());
+        for (String name : chosen) {
+            if (all.foreign().containsKey(name)) {
+                throw new AdminException(
+                        Reason.REFUSED, name + " is a broker of Apache RocketMQ, not a ring; manage it with mqadmin");
+            }
+        }
+        if (rings.isEmpty() && !all.foreign().isEmpty()) {
+            throw new AdminException(
+                    Reason.UNAVAILABLE,
+                    "nameserver " + nameservers() + " knows no ring, only brokers of Apache RocketMQ: "
+                            + String.join(", ", all.foreign().keySet())
+                            + "; start the rings, and name this nameserver in their namesrvAddr");
+        }
         if (rings.isEmpty()) {
             throw new AdminException(
                     Reason.UNAVAILABLE,

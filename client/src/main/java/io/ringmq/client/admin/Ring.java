@@ -111,7 +111,7 @@ final class Ring {
         String remark = Objects.requireNonNullElse(answer.remark(), "response code " + answer.code())
                 .strip();
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED && remark.endsWith("not supported")) {
-            remark += "; upgrade this ring, or name the rings to ask if it is a broker of Apache RocketMQ";
+            remark += "; upgrade this ring";
         }
         throw new AdminException(reason(answer.code()), remark);
     }

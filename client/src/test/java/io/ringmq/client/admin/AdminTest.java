@@ -84,6 +84,19 @@ class AdminTest {
         nameserver.brokers(ring("c", "east", east.node), ring("c", "west", west.node));
     }
 
+    @Test
+    void aForeignBrokerIsNamedAndNeverAsked() {
+        BrokerData foreign = new BrokerData("other", "broker-a", Map.of(0L, "127.0.0.1:1"), null, false);
+        nameserver.brokers(ring("c", "east", east.node), foreign).foreign.add("broker-a");
+        assertEquals(List.of("east"), admin.rings());
+        assertEquals(List.of("broker-a"), admin.foreignBrokers());
+        try (Admin chosen = builder().rings(List.of("broker-a")).build()) {
+            assertEquals(
+                    "broker-a is a broker of Apache RocketMQ, not a ring; manage it with mqadmin",
+                    assertThrows(AdminException.class, chosen::rings).getMessage());
+        }
+    }
+
     private AdminBuilder builder() {
         return Admin.builder().nameservers(nameserver.address()).timeout(Duration.ofSeconds(30));
     }
@@ -213,7 +226,7 @@ class AdminTest {
 
         west.refuse(
                 RequestCode.LIST_TOPICS, ResponseCode.REQUEST_CODE_NOT_SUPPORTED, " request type 9143 not supported");
-        assertFails("Apache RocketMQ", () -> admin.topics().list());
+        assertFails("upgrade this ring", () -> admin.topics().list());
         try (Admin onlyEast = builder().rings(List.of("east")).build()) {
             assertEquals(List.of(), onlyEast.topics().list());
         }

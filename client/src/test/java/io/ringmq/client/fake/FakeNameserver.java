@@ -4,12 +4,14 @@ import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,11 +21,15 @@ public final class FakeNameserver implements AutoCloseable {
     private final Map<String, TopicRoute> routes = new ConcurrentHashMap<>();
     private volatile ClusterInfo brokers = new ClusterInfo(Map.of(), Map.of());
 
+    /** The names of registered brokers that are no rings. */
+    public final Set<String> foreign = ConcurrentHashMap.newKeySet();
+
     public FakeNameserver() {
         node.on(
                 RequestCode.GET_BROKER_CLUSTER_INFO,
-                (request, responder) -> responder.reply(
-                        request.reply(ResponseCode.SUCCESS, null).withBody(brokers.encode())));
+                (request, responder) ->
+                        responder.reply(RingMark.namingForeign(request.reply(ResponseCode.SUCCESS, null), foreign)
+                                .withBody(brokers.encode())));
         node.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request, responder) -> {
             TopicRoute route = routes.get(GetRouteInfoHeader.parse(request).topic());
             responder.reply(

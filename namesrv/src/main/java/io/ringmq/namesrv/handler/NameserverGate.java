@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NameserverGate implements Gate {
     private static final String SERVER = "nameserver";
+    private static final String FOR_APACHE =
+            "; a broker of Apache RocketMQ cannot use the admin key, so keep it on Apache's nameservers";
     private static final long QUESTION_TIMEOUT_MS = 900;
     private static final int BROKERS_ASKED = 3;
 
@@ -198,7 +200,8 @@ public final class NameserverGate implements Gate {
 
         private void deny(DeniedException denied) {
             audit.denied(SERVER, caller, AuditLog.nameOf(request), denied, enforcing);
-            refuseIfEnforcing(denied.reason().responseCode(), denied.remark());
+            boolean isForeign = request.code() == RequestCode.REGISTER_BROKER && !AdminKey.isClaimedBy(request);
+            refuseIfEnforcing(denied.reason().responseCode(), denied.remark() + (isForeign ? FOR_APACHE : ""));
         }
 
         private void refuseIfEnforcing(int responseCode, String remark) {

@@ -48,6 +48,7 @@ public final class NameserverHandlers {
 
     private static void add(HandlerTable.Builder table, RegistrationHandlers brokers) {
         table.onWorker(RequestCode.REGISTER_BROKER, brokers::register)
+                .onWorker(RequestCode.REGISTER_TOPIC_IN_NAMESRV, answer(brokers::registerTopic))
                 .on(RequestCode.UNREGISTER_BROKER, answer(brokers::unregister))
                 .on(RequestCode.BROKER_HEARTBEAT, answerByConnection(brokers::heartbeat))
                 .on(RequestCode.QUERY_DATA_VERSION, answerByConnection(brokers::queryVersion))

@@ -3,6 +3,7 @@ package io.ringmq.namesrv.handler;
 import static io.ringmq.namesrv.handler.NameserverHandlers.success;
 
 import io.ringmq.namesrv.kv.KvStore;
+import io.ringmq.namesrv.route.BrokerAddresses;
 import io.ringmq.namesrv.route.BrokerIdentity;
 import io.ringmq.namesrv.route.LiveRoutes;
 import io.ringmq.namesrv.route.Registration;
@@ -15,12 +16,15 @@ import io.ringmq.remoting.body.BrokerBodies.DataVersion;
 import io.ringmq.remoting.body.BrokerBodies.KvTable;
 import io.ringmq.remoting.body.BrokerBodies.RegisterBrokerBody;
 import io.ringmq.remoting.body.MalformedBodyException;
+import io.ringmq.remoting.body.RouteBodies.QueueData;
+import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.NameserverHeaders.AddWritePermHeader;
 import io.ringmq.remoting.header.NameserverHeaders.AddWritePermResponseHeader;
 import io.ringmq.remoting.header.NameserverHeaders.BrokerHeartbeatHeader;
 import io.ringmq.remoting.header.NameserverHeaders.DeleteTopicFromNamesrvHeader;
+import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
 import io.ringmq.remoting.header.NameserverHeaders.QueryDataVersionHeader;
 import io.ringmq.remoting.header.NameserverHeaders.QueryDataVersionResponseHeader;
 import io.ringmq.remoting.header.NameserverHeaders.RegisterBrokerHeader;
@@ -51,6 +55,7 @@ final class RegistrationHandlers {
     private static final long CRC_MASK = 0x7FFF_FFFFL;
 
     private static final int LARGE_BODY_BYTES = 1 << 20;
+    private static final int MAX_ROUTE_BYTES = 4 << 10;
 
     /** Held while a body is read that may take much heap. */
     private final Object largeBody = new Object();
@@ -125,12 +130,8 @@ final class RegistrationHandlers {
         BrokerIdentity broker = registration.broker();
         Refusal refusal = result.refusal();
         if (refusal == Refusal.NAME_TAKEN) {
-            String holder =
-                    result.table().brokers(broker.brokerName()).orElseThrow().cluster();
-            return request.reply(
-                    ResponseCode.INVALID_PARAMETER,
-                    "broker name " + broker.brokerName() + " is in use in another cluster, " + holder + ", than "
-                            + broker.cluster() + "; correct clusterName, or choose another name");
+            BrokerAddresses holder = result.table().brokers(broker.brokerName()).orElseThrow();
+            return request.reply(ResponseCode.INVALID_PARAMETER, nameTaken(registration, holder));
         }
         if (refusal == Refusal.TABLE_FULL) {
             return request.reply(
@@ -149,6 +150,16 @@ final class RegistrationHandlers {
         return withOwnFields(answer, registration, result);
     }
 
+    private static String nameTaken(Registration registration, BrokerAddresses holder) {
+        String inUse = "broker name " + holder.brokerName() + " is in use ";
+        if (holder.foreign() != registration.isForeign()) {
+            return inUse + (holder.foreign() ? "by a broker of Apache RocketMQ" : "by a ring")
+                    + "; choose another name";
+        }
+        return inUse + "in another cluster, " + holder.cluster() + ", than "
+                + registration.broker().cluster() + "; correct clusterName, or choose another name";
+    }
+
     private static Command withOwnFields(Command plain, Registration registration, RegistrationResult result) {
         Command answer = RegistrationFields.withRingAddress(
                 result.taken().into(plain),
@@ -162,6 +173,9 @@ final class RegistrationHandlers {
 
     private static String outdated(Registration registration, RouteTable table) {
         String name = registration.broker().brokerName();
+        if (registration.isForeign()) {
+            return RegistrationFields.NOT_REGISTERED + ": a broker with a higher epoch has this id of " + name;
+        }
         String known = RegistrationFields.NOT_REGISTERED + ": a newer registration is known for " + name
                 + " (highest term " + table.highestTerm(name) + ", this one has "
                 + registration.version().term() + ")";
@@ -232,6 +246,39 @@ final class RegistrationHandlers {
                 RegistrationFields.node(request));
     }
 
+    /** What Apache's brokers send with {@code enableSingleTopicRegister}: the route of one topic. */
+    Command registerTopic(Command request) {
+        String topic = GetRouteInfoHeader.parse(request).topic();
+        QueueData data = onlyQueues(request);
+        String name = data.brokerName();
+        if (routes.current().brokers(name).filter(BrokerAddresses::foreign).isEmpty()) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "no broker of Apache RocketMQ is registered under that name; rings register their topics themselves");
+        }
+        TopicQueues queues =
+                new TopicQueues(data.readQueueNums(), data.writeQueueNums(), data.perm(), data.topicSysFlag());
+        routes.apply((table, nowMs) -> table.registerTopic(name, topic, queues));
+        boolean isRouted = routes.current().route(topic).stream()
+                .anyMatch(location -> location.brokers().brokerName().equals(name));
+        return isRouted ? success(request) : request.reply(ResponseCode.SYSTEM_ERROR, noRoom(routes.current()));
+    }
+
+    private static QueueData onlyQueues(Command request) {
+        try {
+            List<QueueData> all = request.body().remaining() > MAX_ROUTE_BYTES
+                    ? List.of()
+                    : TopicRoute.decode(request.body()).queueDatas();
+            if (all.size() != 1) {
+                throw new CommandException(
+                        ResponseCode.INVALID_PARAMETER, "the body must be a route with the queues of one broker");
+            }
+            return all.get(0);
+        } catch (MalformedBodyException e) {
+            throw new CommandException(ResponseCode.INVALID_PARAMETER, "malformed route: " + e.getMessage(), e);
+        }
+    }
+
     Command unregister(Command request) {
         UnregisterBrokerHeader header = UnregisterBrokerHeader.parse(request);
         routes.apply((table, nowMs) -> table.unregister(header.brokerName(), header.brokerAddress(), nowMs));
@@ -251,7 +298,8 @@ final class RegistrationHandlers {
         Optional<DataVersion> known = routes.current()
                 .version(header.brokerName(), header.brokerAddress())
                 .map(RegistrationHandlers::wireForm);
-        boolean changed = !known.equals(Optional.of(version(request)));
+        boolean changed =
+                !known.equals(Optional.of(version(request))) || routes.current().awaitsAllTopics(header.brokerName());
         if (!changed) {
             routes.apply(
                     (table, nowMs) -> table.heartbeat(header.brokerName(), header.brokerAddress(), connection, nowMs));

@@ -16,6 +16,7 @@ import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.body.TopicBodies.TopicList;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.NameserverHeaders.GetBrokerMemberGroupHeader;
 import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
@@ -80,7 +81,18 @@ final class RouteHandlers {
         TopicRoute route = written.equals(locations)
                 ? plainRoute(order.orElse(null), locations)
                 : withStandbys(locations, written);
-        return success(request).withBody(route.encode(style(request, header.acceptStandardJsonOnly())));
+        Command answer = findsLeaders
+                ? namingForeign(request, locations.stream().map(TopicLocation::brokers))
+                : success(request);
+        return answer.withBody(route.encode(style(request, header.acceptStandardJsonOnly())));
+    }
+
+    private static Command namingForeign(Command request, Stream<BrokerAddresses> brokers) {
+        return RingMark.namingForeign(
+                success(request),
+                brokers.filter(BrokerAddresses::foreign)
+                        .map(BrokerAddresses::brokerName)
+                        .toList());
     }
 
     private static TopicRoute plainRoute(@Nullable String order, List<TopicLocation> locations) {
@@ -111,7 +123,8 @@ final class RouteHandlers {
     Command clusterInfo(Command request) {
         Map<String, BrokerData> byName = new TreeMap<>();
         Map<String, List<String>> namesByCluster = new TreeMap<>();
-        for (BrokerAddresses brokers : routes.current().brokers()) {
+        List<BrokerAddresses> all = routes.current().brokers();
+        for (BrokerAddresses brokers : all) {
             byName.put(brokers.brokerName(), brokerData(brokers));
             namesByCluster
                     .computeIfAbsent(brokers.cluster(), cluster -> new ArrayList<>())
@@ -123,7 +136,7 @@ final class RouteHandlers {
             routes.current().standbys().forEach(standby -> byName.put(standby.brokerName(), brokerData(standby)));
         }
         ClusterInfo info = new ClusterInfo(byName, namesByCluster);
-        return success(request).withBody(info.encode(style(request, false)));
+        return namingForeign(request, all.stream()).withBody(info.encode(style(request, false)));
     }
 
     /** An unknown broker name has no members. */

@@ -37,17 +37,19 @@ record RouteMonitor(
                 certificates == null ? null : certificates.expires());
         ofNode.renewal(certificates);
         PortMetrics.collect(ofNode, server);
+        List<BrokerAddresses> rings = rings(table);
+        ofNode.gauge("ringmq_namesrv_rings", "Rings that are registered.", rings.size());
         ofNode.gauge(
-                "ringmq_namesrv_rings",
-                "Rings that are registered.",
-                table.brokers().size());
+                "ringmq_namesrv_foreign_brokers",
+                "Broker names of Apache RocketMQ that are registered.",
+                table.brokers().size() - rings.size());
         ofNode.gauge("ringmq_namesrv_topic_bytes", "Heap that the topics of all rings take.", table.topicBytes());
         ofNode.gauge("ringmq_namesrv_topic_limit_bytes", "Heap that they may take.", table.maxTopicBytes());
         ofNode.gauge(
                 "ringmq_namesrv_refused_brokers",
                 "Brokers whose last registration was refused, in whole or in part.",
                 routes.refusals().current().size());
-        for (BrokerAddresses ring : table.brokers()) {
+        for (BrokerAddresses ring : rings) {
             Samples samples = ofNode.with("cluster", ring.cluster()).with("node_id", ring.brokerName());
             samples.gauge(
                     "ringmq_namesrv_replicas",
@@ -61,15 +63,19 @@ record RouteMonitor(
         }
     }
 
+    private static List<BrokerAddresses> rings(RouteTable table) {
+        return table.brokers().stream().filter(group -> !group.foreign()).toList();
+    }
+
     @Override
     public List<Problem> problems() {
-        List<BrokerAddresses> rings = routes.current().brokers();
+        RouteTable table = routes.current();
         List<Problem> problems = new ArrayList<>();
-        if (rings.isEmpty()) {
+        if (table.brokers().isEmpty()) {
             problems.add(new Problem(
                     Severity.BEHIND, null, "no_brokers", "no broker has registered; see namesrvAddr of the brokers"));
         }
-        rings.stream()
+        rings(table).stream()
                 .filter(ring -> !ring.byId().containsKey(LEADER_ID))
                 .map(ring -> new Problem(Severity.DEGRADED, ring.brokerName(), "no_leader", "no leader is registered"))
                 .forEach(problems::add);

@@ -50,7 +50,7 @@ record BrokerGroup(String brokerName, String cluster, Members members, Published
 
     BrokerAddresses addresses() {
         SortedMap<Long, String> byId = members.addressById();
-        return new BrokerAddresses(cluster, brokerName, byId);
+        return new BrokerAddresses(cluster, brokerName, byId, members.areForeign());
     }
 
     /** What stock clients are told: the ring's one address as id 0, with or without a leader; else its replicas. */
@@ -64,7 +64,7 @@ record BrokerGroup(String brokerName, String cluster, Members members, Published
     /**
      * The group's part of a route for producers that try another broker name when one does not answer. A live follower takes
      * sends under the standby name, and one queue with it: the last one, so that the list of all queues has the same size and
-     * order without a follower, and no key changes its queue. Only rings (term above 0) pass messages on.
+     * order without a follower, and no key changes its queue. Only rings pass messages on.
      *
      * @param alone whether no other group serves the topic; a single queue is shown twice if nothing else could take over
      */

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Between leaders.</b> Stock producers fail, some of them without a retry, when a route lacks id 0. The address
  * of a leader that disconnected or stepped down therefore stays id 0 until the next leader registers, as long as
  * another replica is alive, and at most for the leader's own timeout after it was last heard as a leader: connecting
- * to it fails, or it answers "not the leader", and both make clients try again. Groups without terms (term 0) lose id
- * 0 at once, as with Apache RocketMQ.
+ * to it fails, or it answers "not the leader", and both make clients try again.
+ *
+ * <p><b>Foreign brokers</b> are treated as Apache's nameserver treats them: a master loses id 0 at once, and its epoch keeps
+ * others out only while it is registered.
  *
  * @param byAddress replicas believed alive
  * @param leader the last leader registered, which may be gone from {@code byAddress}; null if none is to be shown
@@ -48,6 +50,13 @@ record Members(
     /** True if a newer registration was seen: of any leader for a claim of id 0, else of the same address. */
     boolean outdated(Registration registration) {
         long term = registration.version().term();
+        if (registration.isForeign()) {
+            return byAddress.values().stream()
+                    .anyMatch(other ->
+                            other.broker().brokerId() == registration.broker().brokerId()
+                                    && !other.broker().address().equals(registration.address())
+                                    && other.version().term() > term);
+        }
         if (registration.claimsLeadership() && term < highestTerm) {
             return true;
         }
@@ -162,6 +171,11 @@ record Members(
     /** Whether every replica knows the queue of the standby name as the last one: none is of an earlier release. */
     boolean lendLastQueue() {
         return byAddress.values().stream().allMatch(Replica::lendsLastQueue);
+    }
+
+    /** Whether they are brokers of Apache RocketMQ; a group never has both kinds. */
+    boolean areForeign() {
+        return byAddress.values().stream().anyMatch(Replica::foreign);
     }
 
     boolean isEmpty() {

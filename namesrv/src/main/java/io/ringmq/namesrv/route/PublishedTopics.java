@@ -27,18 +27,20 @@ record PublishedTopics(
     static final PublishedTopics NONE = new PublishedTopics(TopicTree.EMPTY, null, "", 0, false, false);
 
     /**
-     * Topics after a leader's registration. The same version from the same leader changes nothing, so that a topic
+     * Topics after a leader's registration. The same version from the same leader of a ring changes nothing, so that a topic
      * deleted here stays deleted until the broker's topics change.
      *
-     * <p>A broker with terms sends all its topics, a page of them or changes, and they replace the ones here. Others may send
-     * them in portions, which are merged.
+     * <p>A ring sends all its topics, a page of them or changes, and they replace the ones here. Foreign brokers send portions,
+     * several under one version, which are merged.
      *
      * @param maxBytes new topics are left out that would take the group beyond it; known ones are still changed and removed
      */
     PublishedTopics publish(Registration registration, long maxBytes) {
         TopicVersion published = registration.version();
         TopicPart part = registration.part();
-        boolean same = published.equals(version) && registration.address().equals(publisher);
+        boolean same = !registration.isForeign()
+                && published.equals(version)
+                && registration.address().equals(publisher);
         if ((same && part.serial() == 0 && !leftOut) || (part.follows() != 0 && !isBaseOf(registration))) {
             return this;
         }
@@ -74,7 +76,7 @@ record PublishedTopics(
             return part.removed();
         }
         List<String> gone = new ArrayList<>();
-        if (registration.version().term() != 0) {
+        if (registration.term() != 0) {
             byName.forEach(part.after(), part.upTo(), (name, queues) -> {
                 if (!registration.topics().containsKey(name)) {
                     gone.add(name);
@@ -95,6 +97,10 @@ record PublishedTopics(
     /** A leader that sends changes would not know of this one, so it has to begin anew. */
     PublishedTopics without(String topic) {
         return new PublishedTopics(byName.without(topic), version, publisher, 0, leftOut, writeWiped);
+    }
+
+    PublishedTopics with(String topic, TopicQueues queues) {
+        return new PublishedTopics(byName.with(topic, queues), version, publisher, serial, leftOut, writeWiped);
     }
 
     PublishedTopics withWriteWiped(boolean wiped) {

@@ -38,6 +38,21 @@ public record Registration(
         this(broker, version, topics, connectionId, mayBeStandby, lendsLastQueue, TopicPart.WHOLE, 0, "");
     }
 
+    /**
+     * Whether the sender is a broker of Apache RocketMQ. The node of a ring names its Raft address. Those of earlier releases
+     * do not, but neither do they name an address for replication apart from that for clients, as Apache's brokers must.
+     */
+    public boolean isForeign() {
+        return node.isEmpty()
+                && !broker.haAddress().isEmpty()
+                && !broker.haAddress().equals(broker.address());
+    }
+
+    /** The Raft term; 0 from a foreign broker, whose version may carry the epoch of a controller. */
+    long term() {
+        return isForeign() ? 0 : version.term();
+    }
+
     String address() {
         return broker.address();
     }

@@ -24,7 +24,7 @@ public record RegistrationResult(
     public enum Refusal {
         /** Its term is lower than the highest known. */
         OUTDATED,
-        /** Live brokers of another cluster hold the broker name. */
+        /** Live brokers of another cluster, or of the other kind, hold the broker name. */
         NAME_TAKEN,
         /** It would exceed one of the table's bounds. */
         TABLE_FULL

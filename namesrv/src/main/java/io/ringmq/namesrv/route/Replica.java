@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param lendsLastQueue likewise
  * @param node likewise
  * @param twin another node that has registered the same address while this one did, or null
+ * @param foreign see {@link Registration#isForeign}
  */
 record Replica(
         BrokerIdentity broker,
@@ -21,7 +22,8 @@ record Replica(
         boolean mayBeStandby,
         boolean lendsLastQueue,
         String node,
-        @Nullable Twin twin) {
+        @Nullable Twin twin,
+        boolean foreign) {
     /** Heap of a replica and its share of a group, without the characters of their texts. */
     private static final int BYTES = 800;
 
@@ -41,7 +43,8 @@ record Replica(
                 registration.mayBeStandby(),
                 registration.lendsLastQueue(),
                 registration.node(),
-                before == null ? null : before.twinOf(registration, nowMs));
+                before == null ? null : before.twinOf(registration, nowMs),
+                registration.isForeign());
     }
 
     private @Nullable Twin twinOf(Registration next, long nowMs) {
@@ -64,7 +67,7 @@ record Replica(
     }
 
     Replica seen(String overConnectionId, long nowMs) {
-        return new Replica(broker, version, overConnectionId, nowMs, mayBeStandby, lendsLastQueue, node, twin);
+        return new Replica(broker, version, overConnectionId, nowMs, mayBeStandby, lendsLastQueue, node, twin, foreign);
     }
 
     boolean expired(long nowMs) {
@@ -76,6 +79,6 @@ record Replica(
     }
 
     long term() {
-        return version.term();
+        return foreign ? 0 : version.term();
     }
 }

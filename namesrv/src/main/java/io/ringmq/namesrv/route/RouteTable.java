@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * one and the time, and nothing else; readers of one table see one consistent state.
  *
  * <p>Times are milliseconds of any clock that does not go back. The rules for leaders are those of a Raft group whose
- * members register with their term; brokers that know no terms register with term 0 and are treated as Apache
- * RocketMQ's nameserver treats them.
+ * members register with their term; brokers of Apache RocketMQ are treated as its own
+ * nameserver treats them.
  */
 public final class RouteTable {
     /** Broker names known at once, remembered ones included. */
@@ -78,9 +78,13 @@ public final class RouteTable {
     public RegistrationResult register(Registration registration, long nowMs) {
         BrokerIdentity broker = registration.broker();
         BrokerGroup known = groups.get(broker.brokerName());
-        BrokerGroup group = known == null ? BrokerGroup.unknown(broker, nowMs) : known.supersededBy(registration);
-        boolean nameTaken =
-                known != null && !known.isEmpty() && !known.cluster().equals(broker.cluster());
+        BrokerGroup group = known == null || (known.isEmpty() && registration.isForeign())
+                ? BrokerGroup.unknown(broker, nowMs)
+                : known.supersededBy(registration);
+        boolean nameTaken = known != null
+                && !known.isEmpty()
+                && (!known.cluster().equals(broker.cluster())
+                        || known.members().areForeign() != registration.isForeign());
         Refusal refusal = nameTaken ? Refusal.NAME_TAKEN : refusal(registration, group);
         if (refusal != null) {
             return new RegistrationResult(this, refusal, identityOf(group.leader()), Taken.NONE, null);
@@ -92,6 +96,22 @@ public final class RouteTable {
                 .twin();
         return new RegistrationResult(
                 with(next), null, identityOf(next.leader()), taken, twin == null ? null : twin.node());
+    }
+
+    /** A foreign broker adds or changes one topic; ignored for any other, and if the topic finds no room. */
+    public RouteTable registerTopic(String brokerName, String topic, TopicQueues queues) {
+        RouteTable next = change(
+                brokerName,
+                group -> group.members().areForeign()
+                        ? group.withTopics(group.topics().with(topic, queues))
+                        : group);
+        return next.topicBytes() <= Math.max(maxTopicBytes(), topicBytes()) ? next : this;
+    }
+
+    /** Whether a foreign broker has registered single topics only, as it may after a restart of the nameserver. */
+    public boolean awaitsAllTopics(String brokerName) {
+        BrokerGroup group = groups.get(brokerName);
+        return group != null && group.members().areForeign() && group.topics().queues(TopicNames.SELF_TEST) == null;
     }
 
     /** Addresses of the live replicas of its broker name that have a higher term than a registration. */

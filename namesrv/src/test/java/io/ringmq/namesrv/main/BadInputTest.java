@@ -105,6 +105,7 @@ class BadInputTest {
                 Row.of(RequestCode.WIPE_WRITE_PERM_OF_BROKER, "brokerName"),
                 Row.of(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER),
                 Row.of(RequestCode.DELETE_TOPIC_IN_NAMESRV, "topic"),
+                Row.of(RequestCode.REGISTER_TOPIC_IN_NAMESRV, "topic"),
                 Row.of(RequestCode.GET_KVLIST_BY_NAMESPACE, "namespace"),
                 Row.of(RequestCode.GET_TOPICS_BY_CLUSTER, "cluster"),
                 Row.of(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS),

@@ -213,7 +213,7 @@ class NameserverTest {
         assertEquals(Map.of(0L, "b:1"), route("T").brokerDatas().get(1).brokerAddrs());
         byte[] body = body(5).encode();
         RegisterBrokerHeader offers =
-                new RegisterBrokerHeader("r0", "d:1", "c", "ha:1", 2, null, true, false, crc(body));
+                new RegisterBrokerHeader("r0", "d:1", "c", "d:1", 2, null, true, false, crc(body));
         register(tool, offers, body);
         assertEquals(Map.of(0L, "d:1"), route("T").brokerDatas().get(1).brokerAddrs());
     }
@@ -410,7 +410,7 @@ class NameserverTest {
     }
 
     private static RegisterBrokerHeader header(String brokerAddress, long id, boolean compressed, int crc) {
-        return new RegisterBrokerHeader("r0", brokerAddress, "c", "ha:1", id, null, false, compressed, crc);
+        return new RegisterBrokerHeader("r0", brokerAddress, "c", brokerAddress, id, null, false, compressed, crc);
     }
 
     private static RegisterBrokerBody body(long term, String... topics) {

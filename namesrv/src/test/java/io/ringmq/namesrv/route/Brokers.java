@@ -18,8 +18,14 @@ final class Brokers {
     }
 
     static Registration on(String ring, String address, long brokerId, TopicVersion version, String... topics) {
-        BrokerIdentity broker = new BrokerIdentity(CLUSTER, ring, brokerId, address, "ha-" + address, 0);
+        BrokerIdentity broker = new BrokerIdentity(CLUSTER, ring, brokerId, address, address, 0);
         return new Registration(broker, version, queues(topics), address, true, true);
+    }
+
+    /** Of a broker of Apache RocketMQ under the name of the ring. */
+    static Registration foreign(String address, long brokerId, String... topics) {
+        BrokerIdentity broker = new BrokerIdentity(CLUSTER, RING, brokerId, address, "ha-" + address, 0);
+        return new Registration(broker, new TopicVersion(0, 1, 1), queues(topics), address, false, false);
     }
 
     /** The same registration of a broker that does not offer to be the standby. */

@@ -395,15 +395,15 @@ class RouteTableTest {
     }
 
     @Test
-    void brokersWithoutTermsFollowTheirOwnRules() {
-        register(broker("m", 0, 0, "T"));
-        register(broker("s", 1, 0));
-        register(on(RING, "m", 0, new TopicVersion(0, 2, 2), "U"));
+    void foreignBrokersFollowTheirOwnRules() {
+        register(Brokers.foreign("m", 0, "T"));
+        register(Brokers.foreign("s", 1));
+        register(Brokers.foreign("m", 0, "U"));
         assertEquals(Set.of("T", "U"), table.topics(null), "portions are merged");
 
         table = table.connectionClosed("m", nowMs);
         assertEquals(Map.of(1L, "s"), addresses(), "no id 0 is kept");
-        assertNull(register(broker("m2", 0, 0, "T")).refusal());
+        assertNull(register(Brokers.foreign("m2", 0, "T")).refusal());
         assertEquals(Map.of(0L, "m2", 1L, "s"), addresses());
     }
 

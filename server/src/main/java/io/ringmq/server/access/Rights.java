@@ -318,6 +318,7 @@ public final class Rights {
         add(
                 new Rule(Level.ADMIN_KEY, Effect.TRAFFIC, NOTHING),
                 RequestCode.REGISTER_BROKER,
+                RequestCode.REGISTER_TOPIC_IN_NAMESRV,
                 RequestCode.BROKER_HEARTBEAT,
                 RequestCode.QUERY_DATA_VERSION,
                 RequestCode.GET_BROKER_MEMBER_GROUP);

@@ -35,7 +35,10 @@ final class RingReport {
 
     private final Topology topology;
 
-    record Rings(List<NodeRow> nodes, List<Zone> zones, List<RingRow> rings) {}
+    record Rings(List<NodeRow> nodes, List<Zone> zones, List<RingRow> rings, List<ForeignRow> foreignBrokers) {}
+
+    /** @param addresses in the order of their broker ids */
+    record ForeignRow(String name, List<String> addresses) {}
 
     record NodeRow(
             String id,
@@ -103,7 +106,11 @@ final class RingReport {
                 zone,
                 members.stream().map(NodeRow::id).toList(),
                 loss(members.stream().map(NodeRow::raftAddress).toList()))));
-        return new Rings(nodes, zones, topology.rings().stream().map(this::ring).toList());
+        List<ForeignRow> foreign = topology.foreign().stream()
+                .map(broker ->
+                        new ForeignRow(broker.brokerName(), List.copyOf(new TreeMap<>(broker.brokerAddrs()).values())))
+                .toList();
+        return new Rings(nodes, zones, topology.rings().stream().map(this::ring).toList(), foreign);
     }
 
     private NodeRow node(String member) {

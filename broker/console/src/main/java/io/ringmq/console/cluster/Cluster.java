@@ -5,8 +5,8 @@ import io.ringmq.admin.cluster.Replica;
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Topology.Identity;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
-import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.cluster.BrokerKinds;
+import io.ringmq.remoting.cluster.BrokerKinds.Listing;
 import io.ringmq.remoting.message.UniqueMessageIds;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -26,8 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -52,6 +54,11 @@ public final class Cluster {
     private final Time time;
     private final RandomGenerator random;
     private final Map<String, Long> ringsSeenMs = new HashMap<>();
+    private final BrokerKinds kinds = new BrokerKinds(this::askBriefly);
+
+    /** Kept, since a look waits for one nameserver only. */
+    private final Map<String, Map<String, BrokerData>> foreignByNameserver = new ConcurrentHashMap<>();
+
     private volatile Look last;
 
     /**
@@ -78,7 +85,7 @@ public final class Cluster {
         this.transport = transport;
         this.time = time;
         this.random = random;
-        last = new Look(new Topology(List.of(), Map.of(), Map.of(), Map.of(), null), Long.MIN_VALUE);
+        last = new Look(new Topology(List.of(), Map.of(), Map.of(), Map.of(), null, List.of()), Long.MIN_VALUE);
     }
 
     public Home home() {
@@ -119,7 +126,7 @@ public final class Cluster {
                         TimeUnit.MILLISECONDS);
     }
 
-    /** A look that ended less than {@code maxAgeMs} ago. A new one takes two status timeouts at most. */
+    /** A look that ended less than {@code maxAgeMs} ago. A new one takes two status timeouts at most, five behind Apache's nameservers. */
     public Topology look(long maxAgeMs) {
         long sinceMs = uptimeMs() - maxAgeMs;
         Look known = last;
@@ -136,8 +143,11 @@ public final class Cluster {
     private Topology survey(Topology before) {
         Collection<String> problems = new ConcurrentLinkedQueue<>();
         List<BrokerData> registered = registered(problems);
+        Map<String, BrokerData> foreign = new TreeMap<>();
+        foreignByNameserver.values().forEach(foreign::putAll);
+        registered.forEach(ring -> foreign.remove(ring.brokerName()));
         Map<String, List<CompletableFuture<Replica>>> asked = new TreeMap<>();
-        addresses(registered, before)
+        addresses(registered, foreign.keySet(), before)
                 .forEach((ring, addresses) ->
                         asked.put(ring, addresses.stream().map(this::status).toList()));
         List<RingStatus> rings = new ArrayList<>();
@@ -150,20 +160,17 @@ public final class Cluster {
                 voters,
                 leaders(rings, registered),
                 identities(rings, before),
-                registered.isEmpty() ? String.join("; ", problems) : null);
+                registered.isEmpty() ? String.join("; ", problems) : null,
+                List.copyOf(foreign.values()));
     }
 
     /** What the first nameserver says that knows a ring of this cluster. */
     private List<BrokerData> registered(Collection<String> problems) {
-        Command request = LeaderFields.plainRoute(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of()));
         CompletableFuture<List<BrokerData>> first = new CompletableFuture<>();
         CompletableFuture<?>[] all = home.nameservers().stream()
-                .map(address -> ask(address, request, STATUS_TIMEOUT_MS).thenAccept(reply -> {
-                    List<BrokerData> rings = reply.succeeded() ? ringsOf(ClusterInfo.decode(reply.body())) : List.of();
-                    if (rings.isEmpty()) {
-                        problems.add(reply.succeeded() ? address + " knows none" : reply.remark());
-                    } else {
-                        first.complete(rings);
+                .map(address -> listing(address, problems).thenAccept(listing -> {
+                    if (!listing.rings().isEmpty()) {
+                        first.complete(List.copyOf(listing.rings().values()));
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
@@ -171,14 +178,32 @@ public final class Cluster {
         return first.join();
     }
 
-    private List<BrokerData> ringsOf(ClusterInfo info) {
-        return info.brokerAddrTable().values().stream()
-                .filter(ring -> ring.cluster().equals(home.cluster()))
-                .toList();
+    private CompletableFuture<Listing> listing(String nameserver, Collection<String> problems) {
+        return kinds.ask(nameserver, broker -> broker.cluster().equals(home.cluster()))
+                .whenComplete((listing, failure) -> {
+                    foreignByNameserver.put(nameserver, failure == null ? listing.foreign() : Map.of());
+                    if (failure != null) {
+                        problems.add(Reply.of(null, failure).remark());
+                    } else if (listing.rings().isEmpty()) {
+                        problems.add(nameserver + " knows none");
+                    }
+                });
+    }
+
+    /** Ends in time also while a connection is being made. */
+    private CompletableFuture<Command> askBriefly(String address, Command request) {
+        CompletableFuture<Command> answer =
+                transport.invoke(address, request, STATUS_TIMEOUT_MS).copy();
+        return answer.orTimeout(STATUS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new TimeoutException(
+                                        "no answer from " + address + " within " + STATUS_TIMEOUT_MS + " ms")
+                                : failure));
     }
 
     /** Whom to ask, by ring: this node, those that are registered, and those that answered the last time. */
-    private Map<String, Set<String>> addresses(List<BrokerData> registered, Topology before) {
+    private Map<String, Set<String>> addresses(List<BrokerData> registered, Set<String> foreign, Topology before) {
         Map<String, Set<String>> addresses = new HashMap<>();
         Function<String, Set<String>> ofRing = ring -> addresses.computeIfAbsent(ring, any -> new HashSet<>());
         home.rings().forEach((ring, address) -> ofRing.apply(ring).add(address));
@@ -192,6 +217,11 @@ public final class Cluster {
         long nowMs = uptimeMs();
         addresses.keySet().forEach(ring -> ringsSeenMs.put(ring, nowMs));
         ringsSeenMs.values().removeIf(seenMs -> nowMs - seenMs > FORGET_RING_MS);
+        // A foreign broker counts as a ring until it has answered.
+        foreign.stream().filter(name -> !home.rings().containsKey(name)).forEach(name -> {
+            addresses.remove(name);
+            ringsSeenMs.remove(name);
+        });
         ringsSeenMs.keySet().forEach(ring -> addresses.putIfAbsent(ring, Set.of()));
         return addresses;
     }

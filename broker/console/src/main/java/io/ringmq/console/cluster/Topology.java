@@ -2,6 +2,7 @@ package io.ringmq.console.cluster;
 
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param leaders client addresses by ring, of those that have one
  * @param identities by Raft address and by client address, also of nodes that do not answer now
  * @param nameserverProblem why no nameserver told the rings, which are then those that were known before; else null
+ * @param foreign the brokers of Apache RocketMQ in this cluster, in the order of their names
  */
 public record Topology(
         List<RingStatus> rings,
         Map<String, List<String>> voters,
         Map<String, String> leaders,
         Map<String, Identity> identities,
-        @Nullable String nameserverProblem) {
+        @Nullable String nameserverProblem,
+        List<BrokerData> foreign) {
     /** Who a node is. */
     public record Identity(String id, @Nullable String zone) {}
 

@@ -1,7 +1,8 @@
 package io.ringmq.admin.cluster;
 
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
+import io.ringmq.remoting.cluster.BrokerKinds;
+import io.ringmq.remoting.cluster.BrokerKinds.Listing;
 import io.ringmq.remoting.header.BrokerHeaders.ChangeMembersHeader;
 import io.ringmq.remoting.header.BrokerHeaders.GetDigestHeader;
 import io.ringmq.remoting.header.BrokerHeaders.RestartNodeHeader;
@@ -9,7 +10,6 @@ import io.ringmq.remoting.header.BrokerHeaders.SetMaintenanceHeader;
 import io.ringmq.remoting.header.BrokerHeaders.SnapshotTakenHeader;
 import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
 import io.ringmq.remoting.header.BrokerHeaders.TransferLeaderHeader;
-import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminClient implements AutoCloseable {
     private static final long STATUS_TIMEOUT_MS = 3_000;
+    /** How long a survey waits for further nameservers, which may know foreign brokers. */
+    private static final long OTHER_NAMESERVERS_MS = 1_000;
     /** More than a node gives a transfer. */
     private static final long TRANSFER_TIMEOUT_MS = 15_000;
     /** More than a node gives a change of members, passed on once. */
@@ -55,6 +58,10 @@ public final class AdminClient implements AutoCloseable {
     private final Transport client;
     private final Predicate<BrokerData> ours;
     private final Runnable closing;
+    private final BrokerKinds kinds = new BrokerKinds(this::askBriefly);
+
+    /** The rings, and the brokers of Apache RocketMQ beside them, which no other call touches; both in the order of the names. */
+    public record Survey(List<RingStatus> rings, List<BrokerData> foreign) {}
 
     /** Sends requests, as {@link RemotingClient#invoke} does. */
     @FunctionalInterface
@@ -132,7 +139,29 @@ public final class AdminClient implements AutoCloseable {
      * @throws AdminException if no nameserver answers, or none knows a ring
      */
     public List<RingStatus> look() {
-        Map<String, BrokerData> brokers = brokers();
+        return statuses(brokers(listings()));
+    }
+
+    /**
+     * As {@link #look}, and the foreign brokers of all nameservers that answer in time.
+     *
+     * @throws AdminException as {@link #look}
+     */
+    public Survey survey() {
+        Map<String, CompletableFuture<Listing>> listings = listings();
+        Map<String, BrokerData> brokers = brokers(listings);
+        List<CompletableFuture<Listing>> inTime = listings.values().stream()
+                .map(listing -> listing.exceptionally(failure -> Listing.EMPTY)
+                        .completeOnTimeout(Listing.EMPTY, OTHER_NAMESERVERS_MS, TimeUnit.MILLISECONDS))
+                .toList();
+        List<RingStatus> rings = statuses(brokers);
+        Map<String, BrokerData> foreign = new TreeMap<>();
+        inTime.forEach(listing -> foreign.putAll(listing.join().foreign()));
+        foreign.keySet().removeAll(brokers.keySet());
+        return new Survey(rings, List.copyOf(foreign.values()));
+    }
+
+    private List<RingStatus> statuses(Map<String, BrokerData> brokers) {
         Map<String, Map<String, CompletableFuture<Command>>> asked = new TreeMap<>();
         brokers.forEach((ring, data) -> asked.put(ring, ask(data)));
         List<RingStatus> rings = new ArrayList<>();
@@ -140,27 +169,32 @@ public final class AdminClient implements AutoCloseable {
         return rings;
     }
 
-    /** What the first nameserver says that knows a ring; all are asked at once. */
-    private Map<String, BrokerData> brokers() {
-        Map<String, CompletableFuture<Command>> asked = new LinkedHashMap<>();
+    private Map<String, CompletableFuture<Listing>> listings() {
+        Map<String, CompletableFuture<Listing>> asked = new LinkedHashMap<>();
         nameservers.forEach(address -> asked.put(
                 address,
-                client.invoke(
-                        address,
-                        LeaderFields.plainRoute(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of())),
-                        STATUS_TIMEOUT_MS)));
+                client.invoke(address, BrokerKinds.question(), STATUS_TIMEOUT_MS)
+                        .thenCompose(
+                                answer -> kinds.sort(address, successful("nameserver " + address, answer), ours))));
+        return asked;
+    }
+
+    /** What the first nameserver says that knows a ring. */
+    private static Map<String, BrokerData> brokers(Map<String, CompletableFuture<Listing>> asked) {
         List<String> problems = new ArrayList<>();
-        for (Map.Entry<String, CompletableFuture<Command>> one : asked.entrySet()) {
+        for (Map.Entry<String, CompletableFuture<Listing>> one : asked.entrySet()) {
             String who = "nameserver " + one.getKey();
             try {
-                Map<String, BrokerData> brokers = new TreeMap<>(
-                        ClusterInfo.decode(await(who, one.getValue()).body()).brokerAddrTable());
-                brokers.values().removeIf(ours.negate());
-                if (!brokers.isEmpty()) {
-                    return brokers;
+                Listing listing = result(who, one.getValue());
+                if (!listing.rings().isEmpty()) {
+                    return listing.rings();
                 }
-                problems.add(who + " knows no ring; see whether the brokers are up and name it in namesrvAddr, and"
-                        + " what their logs say");
+                String others = listing.foreign().isEmpty()
+                        ? ""
+                        : ", only brokers of Apache RocketMQ: "
+                                + String.join(", ", listing.foreign().keySet());
+                problems.add(who + " knows no ring" + others
+                        + "; see whether the brokers are up and name it in namesrvAddr, and" + " what their logs say");
             } catch (AdminException e) {
                 if (!e.isTemporary()) {
                     throw e;
@@ -289,7 +323,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws AdminException unless it succeeds
      */
     public Command askLeader(String ring, Command request) {
-        BrokerData broker = brokers().get(ring);
+        BrokerData broker = brokers(listings()).get(ring);
         String address = broker == null ? null : broker.brokerAddrs().get(0L);
         if (address == null) {
             throw AdminException.temporary("ring " + ring + " has no leader", null);
@@ -353,19 +387,33 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
+    private CompletableFuture<Command> askBriefly(String address, Command request) {
+        return client.invoke(address, request, STATUS_TIMEOUT_MS);
+    }
+
     private Command signed(String address, Command request) {
         return key.signFor(address, request, clock.millis(), random.nextLong());
     }
 
     private static Command await(String who, CompletableFuture<Command> answer) {
+        return successful(who, result(who, answer));
+    }
+
+    private static Command successful(String who, Command answer) {
+        if (answer.code() != ResponseCode.SUCCESS) {
+            throw refusal(who, answer);
+        }
+        return answer;
+    }
+
+    private static <T> T result(String who, CompletableFuture<T> answer) {
         try {
-            Command command = answer.get();
-            if (command.code() != ResponseCode.SUCCESS) {
-                throw refusal(who, command);
-            }
-            return command;
+            return answer.get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (cause instanceof AdminException refusal) {
+                throw refusal;
+            }
             throw AdminException.temporary(who + " did not answer: " + cause.getMessage(), cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -159,7 +159,8 @@ public final class RaftAdminCommand {
             @Option(names = "--json", description = "as JSON, for programs") boolean json)
             throws IOException {
         try (AdminClient admin = console.connect(reach)) {
-            List<RingStatus> all = admin.look();
+            AdminClient.Survey survey = admin.survey();
+            List<RingStatus> all = survey.rings();
             List<RingStatus> rings = ring == null ? all : List.of(AdminClient.named(all, ring));
             Map<String, List<String>> problems = new TreeMap<>();
             rings.forEach(one -> problems.put(one.name(), Diagnosis.of(one, Listening::at)));
@@ -168,6 +169,11 @@ public final class RaftAdminCommand {
                             json
                                     ? StatusReport.json(rings, one -> problems.get(one.name()))
                                     : StatusReport.table(rings));
+            if (ring == null) {
+                // The JSON stays a list of rings.
+                Consumer<String> tell = json ? this::complain : console.out()::println;
+                survey.foreign().stream().map(StatusReport::foreign).forEach(tell);
+            }
             console.out().flush();
             problems.values().forEach(each -> each.forEach(this::complain));
             return problems.values().stream().allMatch(List::isEmpty) ? 0 : EXIT_UNHEALTHY;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.ringmq.admin.cluster.Replica;
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.plan.Downtime;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.server.admin.ReplicaRelease;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.server.admin.ReplicaStatusBody.LogView;
@@ -65,6 +66,13 @@ final class StatusReport {
                         .append(String.join(", ", nodes))
                         .append(")\n"));
         return text.toString();
+    }
+
+    /** One line. Anybody may have registered the names, so they cannot steer a terminal. */
+    static String foreign(BrokerData broker) {
+        return (broker.brokerName() + ": a foreign broker (Apache RocketMQ) of cluster " + broker.cluster() + " at "
+                        + String.join(", ", new TreeMap<>(broker.brokerAddrs()).values()) + "; left alone")
+                .replaceAll("[\\p{Cc}\\p{Cf}]", "?");
     }
 
     private static String level(RingStatus ring) {

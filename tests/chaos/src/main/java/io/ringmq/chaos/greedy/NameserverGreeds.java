@@ -6,6 +6,8 @@ import static io.ringmq.chaos.greedy.Greed.Stage.SURVEY;
 
 import io.ringmq.remoting.body.BrokerBodies.DataVersion;
 import io.ringmq.remoting.body.BrokerBodies.RegisterBrokerBody;
+import io.ringmq.remoting.body.RouteBodies.QueueData;
+import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
 import io.ringmq.remoting.header.NameserverHeaders.RegisterBrokerHeader;
@@ -68,6 +70,17 @@ final class NameserverGreeds {
                         FILL,
                         d -> registration(d, d.upTo(Limit.frameBodyBytes() / TOPIC_BYTES))),
                 Greed.of("register-brokers", code, FILL, d -> registration(d, 1)),
+                Greed.of(
+                                "register-topic",
+                                RequestCode.REGISTER_TOPIC_IN_NAMESRV,
+                                SURVEY,
+                                d -> d.request("topic", d.serial(Limit.TOPIC_CHARS.value()))
+                                        .withBody(new TopicRoute(
+                                                        null,
+                                                        List.of(new QueueData(BROKER, 1, 1, READ_WRITE, 0)),
+                                                        List.of())
+                                                .encode()))
+                        .orAnswered(ResponseCode.INVALID_PARAMETER, "rings register their topics themselves"),
                 Greed.of("broker-heartbeat", RequestCode.BROKER_HEARTBEAT, SURVEY, d -> ofBroker(d, BROKER)),
                 Greed.of(
                         "data-version",

@@ -1,0 +1,165 @@
+package io.ringmq.namesrv.main;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.remoting.body.BrokerBodies.DataVersion;
+import io.ringmq.remoting.body.BrokerBodies.RegisterBrokerBody;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
+import io.ringmq.remoting.body.RouteBodies.QueueData;
+import io.ringmq.remoting.body.RouteBodies.TopicRoute;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
+import io.ringmq.remoting.cluster.BrokerKinds;
+import io.ringmq.remoting.header.NameserverHeaders.RegisterBrokerHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.ClientOptions;
+import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RemotingClient;
+import io.ringmq.server.registration.RegistrationFields;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Brokers of Apache RocketMQ at this nameserver. In controller mode they send an epoch where rings send their term. */
+class ForeignBrokersTest {
+    private final EventLoops loops = new EventLoops("test", 1);
+    private final RemotingClient client = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops);
+    private Nameserver nameserver;
+    private String address;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        nameserver = new Nameserver(new NameserverConfig(0, "127.0.0.1", directory), () -> 0);
+        address = "127.0.0.1:" + nameserver.start();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        nameserver.close();
+        loops.close();
+    }
+
+    @Test
+    void theRegistrationOfOneTopicKeepsTheOthers() {
+        ask(apache("a:1", 0, 3, "T", "U"));
+        ask(apache("a:1", 0, 3, "V"));
+        List.of("T", "U", "V")
+                .forEach(topic -> assertEquals(1, route(topic).queueDatas().size(), topic));
+    }
+
+    @Test
+    void aSlaveGetsNoSendsAndAMasterThatLeftNoneEither() {
+        ask(apache("a:1", 0, 3, "T"));
+        ask(apache("b:1", 2, 3, "T"));
+        assertEquals(List.of(new QueueData("old", 4, 4, 6, 0)), route("T").queueDatas());
+        ask(Command.request(RequestCode.UNREGISTER_BROKER, who("a:1")));
+        assertEquals(Map.of(2L, "b:1"), brokers("T").brokerAddrs());
+    }
+
+    @Test
+    void anEpochFencesOnlyWhileItsMasterIsRegistered() {
+        ask(apache("c:1", 3, 4, "T"));
+        ask(apache("b:1", 0, 4, "T"));
+        ask(apache("a:1", 0, 3, "T"));
+        assertEquals("b:1", brokers("T").brokerAddrs().get(0L));
+        ask(Command.request(RequestCode.UNREGISTER_BROKER, who("b:1")));
+        ask(apache("a:1", 0, 0, "T"));
+        assertEquals("a:1", brokers("T").brokerAddrs().get(0L));
+    }
+
+    @Test
+    void aBrokerIsAskedForAllTopicsUntilItHasSentThem() {
+        Command question =
+                Command.request(RequestCode.QUERY_DATA_VERSION, who("a:1")).withBody(new DataVersion(3, 1, 1).encode());
+        ask(apache("a:1", 0, 3, "T"));
+        assertEquals("true", ask(question).fields().get("changed"));
+        ask(apache("a:1", 0, 3, "T", "SELF_TEST_TOPIC"));
+        assertEquals("false", ask(question).fields().get("changed"));
+    }
+
+    @Test
+    void aSingleTopicIsRegisteredForForeignBrokersOnly() {
+        ask(apache("a:1", 0, 0, "T"));
+        ask(registration("ring", "r:1", "r:1", 0, 1, "T"));
+        assertEquals(ResponseCode.SUCCESS, registerTopic("old").code());
+        assertEquals(ResponseCode.INVALID_PARAMETER, registerTopic("ring").code());
+        assertEquals(ResponseCode.INVALID_PARAMETER, registerTopic("unknown").code());
+        assertEquals(List.of(new QueueData("old", 2, 3, 4, 0)), route("U").queueDatas());
+    }
+
+    @Test
+    void toolsAreToldWhoIsForeign() {
+        ask(apache("a:1", 0, 3, "T"));
+        ask(registration("earlier", "r:1", "r:1", 0, 1, "T"));
+        ask(RegistrationFields.ofNode(registration("ring", "s:1", "", 7, 0), "s:2"));
+        BrokerKinds.Listing all = new BrokerKinds((to, request) -> client.invoke(address, request, 30_000))
+                .ask(address)
+                .join();
+        assertEquals(Set.of("earlier", "ring"), all.rings().keySet());
+        assertEquals(Set.of("old"), all.foreign().keySet());
+    }
+
+    @Test
+    void aNameBelongsToOneKindAtATime() {
+        ask(registration("old", "r:1", "r:1", 0, 9, "T"));
+        String remark = String.valueOf(ask(apache("a:1", 1, 0, "T")).remark());
+        assertTrue(remark.contains("in use by a ring"), remark);
+        ask(Command.request(RequestCode.UNREGISTER_BROKER, who("r:1")));
+        ask(apache("a:1", 0, 0, "T"));
+        ask(apache("b:1", 1, 0, "T"));
+        remark =
+                String.valueOf(ask(registration("old", "r:1", "r:1", 0, 9, "T")).remark());
+        assertTrue(remark.contains("in use by a broker of Apache RocketMQ"), remark);
+        assertEquals(List.of(new QueueData("old", 4, 4, 6, 0)), route("T").queueDatas());
+    }
+
+    private Command registerTopic(String brokerName) {
+        TopicRoute route = new TopicRoute(null, List.of(new QueueData(brokerName, 2, 3, 4, 0)), List.of());
+        return ask(Command.request(RequestCode.REGISTER_TOPIC_IN_NAMESRV, Map.of("topic", "U"))
+                .withBody(route.encode()));
+    }
+
+    private static Map<String, String> who(String broker) {
+        return Map.of("brokerName", "old", "brokerAddr", broker, "clusterName", "c", "brokerId", "0");
+    }
+
+    private static Command apache(String broker, long id, long epoch, String... topics) {
+        return registration("old", broker, "ha-" + broker, id, epoch, topics);
+    }
+
+    private static Command registration(String name, String broker, String ha, long id, long term, String... topics) {
+        Map<String, TopicConfig> configs = new LinkedHashMap<>();
+        List.of(topics).forEach(topic -> configs.put(topic, TopicConfig.of(topic, 4, 6)));
+        TopicConfigTable table = new TopicConfigTable(new DataVersion(term, 1, 1), configs);
+        return Command.request(
+                        RequestCode.REGISTER_BROKER,
+                        new RegisterBrokerHeader(name, broker, "c", ha, id, null, false, false, 0))
+                .withBody(new RegisterBrokerBody(table, List.of()).encode());
+    }
+
+    private BrokerData brokers(String topic) {
+        return route(topic).brokerDatas().get(0);
+    }
+
+    private TopicRoute route(String topic) {
+        Command answer = ask(Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Map.of("topic", topic)));
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+        return TopicRoute.decode(answer.body());
+    }
+
+    private Command ask(Command request) {
+        return client.invoke(address, request, 30_000).join();
+    }
+}

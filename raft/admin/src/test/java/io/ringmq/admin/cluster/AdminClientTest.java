@@ -1,0 +1,57 @@
+package io.ringmq.admin.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
+import io.ringmq.remoting.body.RouteBodies.ClusterInfo;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.admin.AdminKey;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Behind Apache's nameserver, with one of Apache's brokers and a ring that is down. */
+class AdminClientTest {
+    private final Map<String, BrokerData> listed = new HashMap<>(Map.of(
+            "broker-a", new BrokerData("c", "broker-a", Map.of(0L, "apache:1"), null, false),
+            "ring-0", new BrokerData("c", "ring-0", Map.of(0L, "down:1"), null, false)));
+    private final AdminClient admin = new AdminClient(
+            List.of("ns:1"), "c", AdminKey.of("k".repeat(32)), Clock.systemUTC(), new Random(1), this::answer);
+
+    @Test
+    void aForeignBrokerIsNoRingAndARingThatIsDownIsNotForeign() {
+        AdminClient.Survey survey = admin.survey();
+        assertEquals(List.of(listed.get("broker-a")), survey.foreign());
+        assertEquals(
+                List.of("ring-0"), admin.rings().stream().map(RingStatus::name).toList());
+        assertFalse(survey.rings().get(0).isHealthy());
+    }
+
+    @Test
+    void aNameserverWithForeignBrokersOnlyKnowsNoRing() {
+        listed.remove("ring-0");
+        String message =
+                String.valueOf(assertThrows(AdminException.class, admin::rings).getMessage());
+        assertTrue(message.contains("knows no ring, only brokers of Apache RocketMQ: broker-a"), message);
+    }
+
+    private CompletableFuture<Command> answer(String address, Command request, long unusedTimeoutMs) {
+        if (address.equals("down:1")) {
+            return CompletableFuture.failedFuture(new IOException("refused"));
+        }
+        return CompletableFuture.completedFuture(
+                request.code() == RequestCode.GET_BROKER_CLUSTER_INFO
+                        ? request.reply(ResponseCode.SUCCESS, null).withBody(new ClusterInfo(listed, Map.of()).encode())
+                        : request.reply(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "not supported"));
+    }
+}

@@ -1,0 +1,5 @@
+/** Tells rings from brokers of Apache RocketMQ at the same nameservers (docs/beside-rocketmq.md). */
+@NullMarked
+package io.ringmq.remoting.cluster;
+
+import org.jspecify.annotations.NullMarked;
