@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -35,6 +37,7 @@ public final class RocksStateStore implements StateStore {
     private final RocksInstance rocks;
     private final FlushGuard guard;
     private final DamageMark damage;
+    private final RangeCompactions compactions;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
     /** Readers share it; closing waits for them, because native memory must not vanish under a running read. */
@@ -47,6 +50,7 @@ public final class RocksStateStore implements StateStore {
         this.rocks = rocks;
         this.guard = guard;
         this.damage = damage;
+        this.compactions = new RangeCompactions(rocks);
     }
 
     /**
@@ -203,6 +207,7 @@ public final class RocksStateStore implements StateStore {
             rocks.db().write(writeOptions, changes.batch);
             return null;
         });
+        changes.largeDeletions.forEach(compactions::add);
     }
 
     @Override
@@ -216,6 +221,7 @@ public final class RocksStateStore implements StateStore {
         call("flush", () -> {
             rocks.flush(flushOptions);
             rocks.clearGarbage();
+            compactions.start();
             return null;
         });
         guard.requireIntact();
@@ -244,6 +250,7 @@ public final class RocksStateStore implements StateStore {
         try {
             if (!closed) {
                 closed = true;
+                compactions.close();
                 rocks.close();
                 writeOptions.close();
                 flushOptions.close();
@@ -330,6 +337,7 @@ public final class RocksStateStore implements StateStore {
     private final class RocksBatch implements StateBatch {
 
         private final WriteBatch batch = new WriteBatch();
+        private final List<RangeCompactions.Deleted> largeDeletions = new ArrayList<>(0);
 
         @Override
         public void put(Family family, byte[] key, byte[] value) {
@@ -349,6 +357,9 @@ public final class RocksStateStore implements StateStore {
             }
             if (!range.isEmpty()) {
                 add(() -> batch.deleteRange(rocks.made(family), range.from(), to));
+                if (family == Family.ROWS || family == Family.ROW_KEYS) {
+                    largeDeletions.add(new RangeCompactions.Deleted(family, range));
+                }
             }
         }
 

@@ -3,11 +3,19 @@ package io.ringmq.store.state;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
@@ -30,6 +38,35 @@ class LateFamiliesTest {
             return RocksDB.listColumnFamilies(options, directory.toString()).stream()
                     .map(name -> new String(name, StandardCharsets.US_ASCII))
                     .toList();
+        }
+    }
+
+    private long bytesOfValues() {
+        return Stream.of(Objects.requireNonNull(directory.toFile().listFiles()))
+                .filter(file -> file.getName().endsWith(".blob"))
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    @Test
+    void deletedRowsFreeTheirRoomWithoutFurtherWrites() {
+        try (RocksStateStore store = open();
+                StateBatch rows = store.newBatch();
+                StateBatch deletion = store.newBatch()) {
+            byte[] value = new byte[100_000];
+            new Random(1).nextBytes(value);
+            rows.put(Family.ROWS, new byte[] {1, 1}, value);
+            store.write(rows, 1);
+            store.flush();
+            assertTrue(bytesOfValues() >= value.length);
+            deletion.deleteRange(Family.ROWS, KeyRange.prefix(KEY));
+            store.write(deletion, 2);
+            store.flush();
+            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+                while (bytesOfValues() > 0 && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+            });
         }
     }
 
