@@ -65,7 +65,7 @@ public record BrokerConfig(
         Map<String, Line> lines = SettingsFile.read(file).lines();
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Map<Key<?>, Object> known = new LocalFiles(directory, owners).values(lines);
-        Settings values = Settings.read(file.toString(), Keys.ALL, RocketMqNames.ALL, lines, known);
+        Settings values = Settings.read(file.toString(), Keys.ALL, RocketMqNames.in(lines), lines, known);
         return of(file.toString(), values.withFilesFrom(directory));
     }
 
@@ -78,7 +78,7 @@ public record BrokerConfig(
     public static BrokerConfig of(String source, Map<String, String> texts) {
         Map<String, Line> lines = new TreeMap<>();
         texts.forEach((name, text) -> lines.put(name, Line.of(text)));
-        return of(source, Settings.read(source, Keys.ALL, RocketMqNames.ALL, lines, Map.of()));
+        return of(source, Settings.read(source, Keys.ALL, RocketMqNames.in(lines), lines, Map.of()));
     }
 
     private static BrokerConfig of(String source, Settings values) {
@@ -114,7 +114,8 @@ public record BrokerConfig(
     public static String describe() {
         return KeyTable.markdown(Keys.GROUPS)
                 + "## Keys of RocketMQ\n\nA `broker.conf` of RocketMQ has other names for some keys. The broker accepts eight of them"
-                + " and refuses the others\nwith a message that says what to write instead.\n\n"
+                + " and refuses the others\nwith a message that says what holds here."
+                + " [`ringmq migrate settings`](rocketmq-settings.md) converts a whole file.\n\n"
                 + RocketMqNames.markdown();
     }
 }

@@ -137,7 +137,7 @@ class SettingsFormsTest {
             listenPort=10911                        | listenPort is a key of RocketMQ; here: the port in `rings`
             brokerName=broker-a                     | brokerName is a key of RocketMQ; here: the name in `rings`
             brokerRole=SYNC_MASTER                  | brokerRole is a key of RocketMQ
-            storePathRootDir=/store                 | here: `dataDir`
+            storePathRootDir=/store                 | a node has a `dataDir` of its own
             """)
     void isRefused(String typed, String because) {
         String message = refusal(with(typed));

@@ -148,7 +148,8 @@ public final class Settings {
                 .map(Key::name)
                 .min((a, b) -> Integer.compare(EditDistance.between(name, a), EditDistance.between(name, b)))
                 .orElseThrow();
-        boolean near = EditDistance.between(name, nearest) <= Math.max(3, name.length() / 2);
+        // Only a slip of the fingers: a key that merely sounds alike means something else.
+        boolean near = EditDistance.between(name, nearest) <= Math.max(2, name.length() / 6);
         return "unknown key '" + name + "'"
                 + (near ? "; did you mean '" + nearest + "'?" : "; see docs/configuration.md");
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param lines by key, in the order of the file
  */
 public record SettingsFile(Map<String, Line> lines) {
+    private static final String TWICE = "is given twice";
+
     // What repeats a group does not give back (+): else a long line takes a frame of the stack for each character.
     private static final Pattern KEY_AND_VALUE =
             Pattern.compile("\\s*(?:\\\\.|[^\\\\=:\\s])*+\\s*[=:]?\\s*(.*)", Pattern.DOTALL);
@@ -36,6 +38,11 @@ public record SettingsFile(Map<String, Line> lines) {
         /** A text that comes from no file. */
         public static Line of(String text) {
             return new Line(0, text, null);
+        }
+
+        /** Whether the key has several values, of which this is the last. */
+        public boolean isRepeated() {
+            return problem != null && problem.startsWith(TWICE);
         }
     }
 
@@ -108,7 +115,7 @@ public record SettingsFile(Map<String, Line> lines) {
         return new Line(
                 later.number,
                 later.text,
-                "is given twice, as '" + earlier.text + "' in line " + earlier.number + " and as '" + later.text
+                TWICE + ", as '" + earlier.text + "' in line " + earlier.number + " and as '" + later.text
                         + "' in line " + later.number + "; delete one of them");
     }
 

@@ -11,6 +11,6 @@ public final class MigrateCommand {
 
     /** The command with its steps, in the order of the help. */
     public static CommandLine create(Session session) {
-        return new CommandLine(new MigrateCommand());
+        return new CommandLine(new MigrateCommand()).addSubcommand(new SettingsCommand(session));
     }
 }

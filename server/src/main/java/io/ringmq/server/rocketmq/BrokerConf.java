@@ -1,0 +1,163 @@
+package io.ringmq.server.rocketmq;
+
+import io.ringmq.remoting.settings.WrittenValue;
+import io.ringmq.server.rocketmq.RocketMqKeys.Advice;
+import io.ringmq.server.rocketmq.SettingsConversion.Finding;
+import io.ringmq.server.settings.SettingsFile;
+import io.ringmq.server.settings.SettingsFile.Line;
+import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A broker.conf while it is converted: hands out its values, and keeps a finding for every key. A finding repeats no value unless
+ * it has passed as a number, name or address, so secrets stay in the old file.
+ */
+final class BrokerConf {
+    private static final Pattern KEY = Pattern.compile("[A-Za-z][\\w.-]{0,99}");
+    private static final Pattern PORT = Pattern.compile("(?<![\\d.])\\d{4,5}(?![\\d.])");
+    private static final int DEFAULT_PORT = 10_911;
+
+    private final Map<String, Line> lines;
+    private final Map<String, Advice> decided = new HashMap<>();
+
+    /** Of keys with a value that RocketMQ has read otherwise than people do. */
+    private final Map<String, String> doubts = new HashMap<>();
+
+    BrokerConf(String text) {
+        lines = SettingsFile.parse(text).lines();
+    }
+
+    boolean has(String key) {
+        return lines.containsKey(key);
+    }
+
+    /** The value without quotation marks and comment; empty if there is none. */
+    String value(String key) {
+        Line line = lines.get(key);
+        try {
+            return line == null ? "" : WrittenValue.plain(line.text());
+        } catch (IllegalArgumentException notUtf8) {
+            // A comment behind the value may be in any encoding.
+            return WrittenValue.plain(
+                    lines.getOrDefault(key, Line.of("")).text().replace('\uFFFD', '?'));
+        }
+    }
+
+    /** The value if it has this form. If it has another, that is the key's finding. */
+    Optional<String> text(String key, String form, String expected) {
+        return read(key, form, expected, true);
+    }
+
+    private Optional<String> read(String key, String form, String expected, boolean trimmed) {
+        Line line = lines.get(key);
+        if (line == null) {
+            return Optional.empty();
+        }
+        String value = value(key);
+        if (value.length() > 4_096 || !value.matches(form)) {
+            decide(key, Verdict.UNCLEAR, "the value is not " + expected + ", so it was not taken");
+            return Optional.empty();
+        }
+        if (!value.equals(trimmed ? line.text().trim() : line.text())) {
+            doubts.put(
+                    key,
+                    "RocketMQ does not drop the spaces, quotation marks or comment at this value, so the old"
+                            + " broker may have run with another one; see `mqadmin getBrokerConfig`");
+        }
+        return Optional.of(value);
+    }
+
+    Optional<Boolean> flag(String key) {
+        return read(key, "(?i)true|false", "true or false", false).map(Boolean::parseBoolean);
+    }
+
+    /** A number within bounds; one outside is moved to the nearest, which is the key's finding. */
+    Optional<Long> number(String key, long min, long max) {
+        return read(key, "[+-]?\\d+", "a whole number without a unit", false).map(text -> {
+            BigInteger written = new BigInteger(text);
+            BigInteger value = written.max(BigInteger.valueOf(min)).min(BigInteger.valueOf(max));
+            if (!value.equals(written)) {
+                decide(
+                        key,
+                        Verdict.NOT_POSSIBLE,
+                        "the value is outside " + min + " to " + max + ", so " + value + " was taken");
+            }
+            return value.longValue();
+        });
+    }
+
+    int listenPort() {
+        return number("listenPort", 1, 65_535).orElse((long) DEFAULT_PORT).intValue();
+    }
+
+    /** Whatever in the file looks like a port of a host. */
+    Set<Integer> ports() {
+        return lines.keySet().stream()
+                .filter(key -> key.endsWith("Port") || key.contains("Addr") || key.endsWith("Peers"))
+                .flatMap(key -> PORT.matcher(value(key)).results())
+                .map(port -> Integer.valueOf(port.group()))
+                .collect(Collectors.toSet());
+    }
+
+    /** The first decision about a key holds. */
+    void decide(String key, Verdict verdict, String text) {
+        decided.putIfAbsent(key, new Advice(verdict, text));
+    }
+
+    /** One for each key, in the order of the lines. */
+    List<Finding> findings() {
+        return lines.entrySet().stream()
+                .map(entry -> finding(entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparingInt(Finding::line))
+                .toList();
+    }
+
+    private Finding finding(String key, Line line) {
+        Optional<Advice> known = Optional.ofNullable(decided.get(key)).or(() -> RocketMqKeys.advice(key, value(key)));
+        if (known.isEmpty()) {
+            return unknown(key, line);
+        }
+        Verdict verdict = known.get().verdict();
+        String text = known.get().text();
+        String doubt = swallowed(line).orElse(doubts.get(key));
+        if (doubt != null) {
+            text = verdict.words() + ": " + text + ". But " + doubt;
+            verdict = Verdict.UNCLEAR;
+        }
+        if (line.isRepeated()) {
+            text += ". The key has several values in the file; the last one counts, as in RocketMQ";
+        }
+        return new Finding(line.number(), key, verdict, text);
+    }
+
+    /** What a backslash at the end of a line, or a lost line break, has made part of a value. */
+    private static Optional<String> swallowed(Line line) {
+        String value = line.text().split("#", 2)[0].replaceAll("\\s+=", "=");
+        return RocketMqKeys.names().stream()
+                .filter(key -> value.indexOf('=') >= 0 && value.contains(key + "="))
+                .max(Comparator.comparingInt(String::length))
+                .map(key -> "its value contains `" + key
+                        + "=`, which RocketMQ has not read as a key and which was not taken");
+    }
+
+    /** A line without a value may be the rest of a secret. */
+    private static Finding unknown(String key, Line line) {
+        if (!KEY.matcher(key).matches() || line.text().replace("=", "").isBlank()) {
+            return new Finding(
+                    line.number(), "", Verdict.UNCLEAR, "the line has no known key, and RocketMQ has ignored it");
+        }
+        String guess = RocketMqKeys.near(key)
+                .map(near -> "; if `" + near + "` was meant, correct it and convert again")
+                .or(() -> swallowed(line).map(text -> "; " + text))
+                .orElse("");
+        return new Finding(
+                line.number(), key, Verdict.UNCLEAR, "RocketMQ 4 and 5 have no such key and ignore it" + guess);
+    }
+}

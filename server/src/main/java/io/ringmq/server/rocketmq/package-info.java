@@ -1,0 +1,5 @@
+/** What the keys of Apache RocketMQ's broker.conf mean here, and their conversion (docs/rocketmq-settings.md). */
+@NullMarked
+package io.ringmq.server.rocketmq;
+
+import org.jspecify.annotations.NullMarked;
