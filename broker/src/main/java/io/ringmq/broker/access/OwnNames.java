@@ -34,6 +34,7 @@ public final class OwnNames {
             RequestCode.HEART_BEAT,
             RequestCode.QUERY_ASSIGNMENT,
             RequestCode.BATCH_ACK_MESSAGE,
+            RequestCode.COMMIT_STEP,
             RequestCode.CONSUMER_SEND_MSG_BACK,
             RequestCode.LOCK_BATCH_MQ,
             RequestCode.UNLOCK_BATCH_MQ,

@@ -161,7 +161,8 @@ public final class RingGate implements Gate {
                 return answer;
             }
             verdict.answered(answer.body().remaining());
-            Refusal lapsed = rule.effect() == Rights.Effect.TRAFFIC
+            // A step is committed by now, and a refusal would deny that.
+            Refusal lapsed = rule.effect() == Rights.Effect.TRAFFIC && request.code() != RequestCode.COMMIT_STEP
                     ? authorizer.lapsed(caller, demand(request, rule), proof)
                     : null;
             return lapsed == null ? answer : Refusals.answer(request, lapsed);

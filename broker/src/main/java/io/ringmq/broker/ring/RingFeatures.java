@@ -26,6 +26,7 @@ import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupFeature;
 import io.ringmq.broker.group.Membership;
 import io.ringmq.broker.inspect.InspectFeature;
+import io.ringmq.broker.kv.KvFeature;
 import io.ringmq.broker.lock.LockFeature;
 import io.ringmq.broker.lookup.LookupFeature;
 import io.ringmq.broker.message.MessageRecords;
@@ -262,6 +263,8 @@ final class RingFeatures {
         all.add(replies);
         all.add(pulls);
         all.add(sends);
+        all.add(new KvFeature(
+                proposals, view, parts.rows().view(), stored, steps, settings.polling(), rights, relay, runtime));
         all.add(new PopFeature(
                 name,
                 group,

@@ -3,8 +3,10 @@ package io.ringmq.broker.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.kv.TestTables;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.remoting.body.StepBody;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -14,6 +16,7 @@ import io.ringmq.server.access.Right;
 import io.ringmq.server.access.Rights;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -48,10 +51,13 @@ class OwnNamesTest {
                 .replace("[\"g\"", "[\"" + group + '"')
                 .replace(":\"t\"", ":\"" + topic + '"')
                 .getBytes(StandardCharsets.UTF_8);
+        StepBody step = new StepBody(List.of(), List.of(), List.of(new StepBody.Progress(group, topic, 0, 0, 1)));
         String own = group.equals("g") ? topic : group;
         int refused = 0;
         for (int code : Rights.BROKER.codes()) {
-            Command request = Command.request(code, fields).withBody(body);
+            Command request = code == RequestCode.COMMIT_STEP
+                    ? TestTables.request(step)
+                    : Command.request(code, fields).withBody(body);
             Rights.Rule rule = Rights.BROKER.of(code);
             var needs = rule.needs().of(request);
             boolean readsTopic =

@@ -12,6 +12,7 @@ import io.ringmq.namesrv.kv.KvFile;
 import io.ringmq.namesrv.kv.KvStore;
 import io.ringmq.namesrv.route.LiveRoutes;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.body.StepBody;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -19,6 +20,7 @@ import io.ringmq.remoting.transport.Gate;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.server.access.Rights;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,8 +134,10 @@ class RightsTableTest {
 
     private void compare(Gate gate, Persona persona, int code, @Nullable Row row) {
         secured.audit.clear();
-        Command answer =
-                pass(gate, persona.signer.apply(Command.request(code, FIELDS).withBody(BODY)), secured.ring.connection);
+        Command answer = pass(
+                gate,
+                persona.signer.apply(Command.request(code, FIELDS).withBody(body(code))),
+                secured.ring.connection);
         Supplier<String> what = () -> "code " + code + " as " + persona.name + ": " + answer.remark();
         if (row == null) {
             assertEquals(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, answer.code(), what);
@@ -146,6 +150,14 @@ class RightsTableTest {
         } else {
             assertEquals(ResponseCode.NO_PERMISSION, answer.code(), what);
         }
+    }
+
+    /** {@link #BODY}, or what names topic t in a request whose body is no JSON. */
+    static ByteBuffer body(int code) {
+        return code == RequestCode.COMMIT_STEP
+                ? StepBody.of(new StepBody.Write("t", "k", StepBody.Kind.PUT, ByteBuffer.allocate(0), 0, 0))
+                        .encode()
+                : ByteBuffer.wrap(BODY);
     }
 
     private static Command pass(Gate gate, Command request, FakeConnection from) {

@@ -75,6 +75,7 @@ final class BadInputRows {
         rows.addAll(transactions());
         rows.addAll(replies());
         rows.addAll(ConsoleRows.all());
+        rows.addAll(TableRows.all());
         return rows;
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.access.SecuredRing;
+import io.ringmq.broker.kv.TestTables;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.protocol.Command;
@@ -39,6 +40,7 @@ class BadInputTest {
     @BeforeAll
     void makeTopic() {
         ring.createTopic(BadInputRows.TOPIC, BadInputRows.QUEUES);
+        TestTables.create(ring, TableRows.TABLE, 1);
         ring.send(BadInputRows.TOPIC, "body", "KEYS\1k\2UNIQ_KEY\1u\2").answer(ResponseCode.SUCCESS);
     }
 

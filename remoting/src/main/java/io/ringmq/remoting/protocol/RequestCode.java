@@ -245,6 +245,24 @@ public final class RequestCode {
     /** A call of a gRPC client that a node passes on to a replica of its ring, or a command of that replica for the client. */
     public static final int RELAY_GRPC = 9181;
 
+    /** RingMQ's own: the value of a key of a table. */
+    public static final int GET_TABLE_KEY = 9201;
+
+    /** RingMQ's own: a page of the keys of a table that have a prefix. */
+    public static final int GET_TABLE_RANGE = 9202;
+
+    /** RingMQ's own: the changes of a table behind a revision; a long poll. */
+    public static final int GET_TABLE_CHANGES = 9203;
+
+    /** RingMQ's own: commits a {@code StepBody}; once, however often it is sent, if it has {@code SequenceFields}. */
+    public static final int COMMIT_STEP = 9204;
+
+    /** RingMQ's own: a page of the tables of a ring. */
+    public static final int LIST_TABLES = 9205;
+
+    /** RingMQ's own: the figures of a table. */
+    public static final int DESCRIBE_TABLE = 9206;
+
     public static final int POP_MESSAGE = 200050;
     public static final int ACK_MESSAGE = 200051;
     public static final int PEEK_MESSAGE = 200052;

@@ -18,6 +18,7 @@ public final class RequestShapes {
             case RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,
                     RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.COMMIT_STEP,
                     RequestCode.END_TRANSACTION,
                     RequestCode.UPDATE_CONSUMER_OFFSET,
                     RequestCode.QUERY_CONSUMER_OFFSET,
@@ -59,6 +60,7 @@ public final class RequestShapes {
             case RequestCode.PULL_MESSAGE,
                     RequestCode.LITE_PULL_MESSAGE,
                     RequestCode.POP_MESSAGE,
+                    RequestCode.GET_TABLE_CHANGES,
                     RequestCode.NOTIFICATION -> true;
             default -> false;
         };
@@ -156,6 +158,10 @@ public final class RequestShapes {
                     RequestCode.UPDATE_AND_CREATE_TOPIC,
                     RequestCode.DELETE_TOPIC_IN_BROKER,
                     RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                    RequestCode.GET_TABLE_KEY,
+                    RequestCode.GET_TABLE_RANGE,
+                    RequestCode.LIST_TABLES,
+                    RequestCode.DESCRIBE_TABLE,
                     RequestCode.GET_ROUTEINFO_BY_TOPIC,
                     RequestCode.GET_BROKER_CLUSTER_INFO -> true;
             default -> false;

@@ -67,5 +67,11 @@ public final class ResponseCode {
     /** RingMQ's own: a numbered send that came after its producer had given it up; nothing was stored by it now. */
     public static final int SEND_GIVEN_UP = 9132;
 
+    /** RingMQ's own: a condition of a step does not hold, and nothing was stored; see {@code ConflictHeader}. */
+    public static final int STEP_CONFLICT = 9204;
+
+    /** RingMQ's own: a step for which a budget has no room; nothing was stored by it now. */
+    public static final int STEP_OVER_BUDGET = 9205;
+
     private ResponseCode() {}
 }

@@ -55,6 +55,7 @@ public final class Rights {
     public static final Rights BROKER = new Rights()
             .producing()
             .consuming()
+            .tables()
             .inspecting()
             .administering()
             .operating()
@@ -156,6 +157,19 @@ public final class Rights {
                 RequestCode.GET_EARLIEST_MSG_STORETIME);
         traffic(Rights::locks, RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ);
         traffic(Rights::assignment, RequestCode.QUERY_ASSIGNMENT);
+        return this;
+    }
+
+    private Rights tables() {
+        traffic(
+                messages(SUB, GET),
+                RequestCode.GET_TABLE_KEY,
+                RequestCode.GET_TABLE_RANGE,
+                RequestCode.GET_TABLE_CHANGES);
+        traffic(StepRights::of, RequestCode.COMMIT_STEP);
+        read(topic(SUB, GET), RequestCode.DESCRIBE_TABLE);
+        // The handler leaves out what the caller may not see.
+        read(NOTHING, RequestCode.LIST_TABLES);
         return this;
     }
 

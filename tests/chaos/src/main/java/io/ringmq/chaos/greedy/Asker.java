@@ -88,6 +88,7 @@ final class Asker {
 
     static boolean isAtBound(Command refusal) {
         return refusal.code() == ResponseCode.SYSTEM_BUSY
+                || refusal.code() == ResponseCode.STEP_OVER_BUDGET
                 || FULL.matcher(String.valueOf(refusal.remark())).find();
     }
 

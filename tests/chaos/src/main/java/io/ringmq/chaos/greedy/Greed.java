@@ -65,6 +65,7 @@ record Greed(
                         MemberGreeds.all(),
                         CatalogGreeds.all(),
                         SurveyGreeds.all(),
+                        TableGreeds.all(),
                         OperatorGreeds.all(),
                         NameserverGreeds.all())
                 .flatMap(List::stream)

@@ -38,6 +38,9 @@ record Stock(String ring, String ownAddress, long largePosition, long deadPositi
     /** The same with deduplication. */
     static final String ONCE = topic("once");
 
+    /** A table with the largest value. */
+    static final String TABLE = topic("table");
+
     /** Has an offset in each queue of {@link #WIDE}. */
     static final String GROUP = Draw.padded("greedy-group", Limit.GROUP_CHARS.value());
 
@@ -57,6 +60,10 @@ record Stock(String ring, String ownAddress, long largePosition, long deadPositi
             draw.must(RequestCode.UPDATE_AND_CREATE_TOPIC, d -> CatalogGreeds.topic(d, topic, 1, ""));
         }
         draw.must(RequestCode.UPDATE_AND_CREATE_TOPIC, d -> CatalogGreeds.topic(d, ONCE, 1, "+deduplication=true"));
+        draw.must(
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                d -> CatalogGreeds.topic(d, TABLE, 1, "+cleanup.policy=COMPACTION"));
+        draw.may(RequestCode.COMMIT_STEP, TableGreeds::largest);
         draw.must(
                 RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
                 d -> d.request().withBody(SubscriptionGroupBody.defaults(GROUP).encode()));

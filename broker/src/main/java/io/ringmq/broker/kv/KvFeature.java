@@ -1,0 +1,123 @@
+package io.ringmq.broker.kv;
+
+import io.ringmq.broker.feature.ClientEndpoint;
+import io.ringmq.broker.feature.Feature;
+import io.ringmq.broker.feature.LeaderRelay;
+import io.ringmq.broker.feature.Operation;
+import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.TopicRights;
+import io.ringmq.broker.feature.WaitingRequests;
+import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.step.Step;
+import io.ringmq.broker.step.StepResult;
+import io.ringmq.broker.table.RowView;
+import io.ringmq.remoting.header.TableHeaders.DescribeHeader;
+import io.ringmq.remoting.header.TableHeaders.KeyHeader;
+import io.ringmq.remoting.header.TableHeaders.ListHeader;
+import io.ringmq.remoting.header.TableHeaders.RangeHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.Responder;
+import io.ringmq.server.access.Caller;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+
+/**
+ * The requests about tables. Every read passes a read barrier. Keys are read on the leader, by whose clock they expire; changes and
+ * figures on any replica.
+ */
+public final class KvFeature implements Feature.Arrivals {
+    /** Of a request that a follower passes on. */
+    private static final long PATIENCE_MS = 2_500;
+
+    private final Proposals proposals;
+    private final TableReads reads;
+    private final ChangesHandler changes;
+    private final StepWire steps;
+    private final TopicRights rights;
+    private final LeaderRelay relay;
+    private final RingRuntime runtime;
+
+    /** @param steps commits steps on the leader */
+    public KvFeature(
+            Proposals proposals,
+            RingView view,
+            RowView rows,
+            StoredMessages stored,
+            Operation<Step, StepResult> steps,
+            WaitingRequests.Bounds waiting,
+            TopicRights rights,
+            LeaderRelay relay,
+            RingRuntime runtime) {
+        this.proposals = proposals;
+        this.steps = new StepWire(steps);
+        this.rights = rights;
+        this.relay = relay;
+        this.runtime = runtime;
+        reads = new TableReads(view, rows, proposals.levels(), runtime.clock());
+        changes = new ChangesHandler(proposals, new TableChanges(reads, view, stored), waiting, runtime);
+    }
+
+    @Override
+    public void register(HandlerTable.Builder table) {
+        table.on(RequestCode.GET_TABLE_KEY, relay.relaying(this::get, PATIENCE_MS))
+                .on(RequestCode.GET_TABLE_RANGE, relay.relaying(this::range, PATIENCE_MS))
+                .on(RequestCode.GET_TABLE_CHANGES, changes)
+                .on(RequestCode.COMMIT_STEP, relay.relaying(steps, PATIENCE_MS))
+                .on(RequestCode.LIST_TABLES, this::list)
+                .on(RequestCode.DESCRIBE_TABLE, this::describe);
+    }
+
+    private void get(Command request, Responder responder) {
+        KeyHeader header = KeyHeader.parse(request);
+        read(request, responder, () -> reads.get(header.topic(), header.key()).encode());
+    }
+
+    private void range(Command request, Responder responder) {
+        RangeHeader header = RangeHeader.parse(request);
+        survey(
+                request,
+                responder,
+                () -> reads.range(header.topic(), header.prefix(), header.after(), header.limit(), header.keysOnly())
+                        .encode());
+    }
+
+    private void list(Command request, Responder responder) {
+        ListHeader header = ListHeader.parse(request);
+        Caller caller = Caller.ofAdmitted(request);
+        survey(
+                request,
+                responder,
+                () -> reads.list(rights.sight(caller), header.after(), header.limit())
+                        .encode());
+    }
+
+    private void describe(Command request, Responder responder) {
+        DescribeHeader header = DescribeHeader.parse(request);
+        read(request, responder, () -> reads.describe(header.topic()).encode());
+    }
+
+    private void read(Command request, Responder responder, Supplier<ByteBuffer> body) {
+        Reading reading = new Reading(request, responder, runtime.executor());
+        reading.afterBarrier(proposals, () -> reading.answer(body));
+    }
+
+    /** As {@link #read}, for what takes long: clients take turns, and leave the workers to others. */
+    private void survey(Command request, Responder responder, Supplier<ByteBuffer> body) {
+        Reading reading = new Reading(request, responder, responder::survey);
+        reading.afterBarrier(proposals, () -> reading.answer(body));
+    }
+
+    @Override
+    public void messagesArrived(String topic, int queueId, long maxOffset) {
+        changes.changed(topic, maxOffset);
+    }
+
+    @Override
+    public void disconnected(ClientEndpoint client) {
+        changes.disconnected(client);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.kv;
+
+import org.jspecify.annotations.NullMarked;
