@@ -9,7 +9,8 @@
  *   <li>{@link io.ringmq.client.transaction.TransactionalProducer} sends messages that appear together with a change elsewhere.
  *   <li>{@link io.ringmq.client.request.Requester} sends messages and waits for replies, and
  *       {@link io.ringmq.client.request.Replier} gives them.
- *   <li>{@link io.ringmq.client.admin.Admin} manages topics, groups, offsets and users.
+ *   <li>{@link io.ringmq.client.table.Tables} reads, writes and watches tables, and commits writes together with messages.
+ *   <li>{@link io.ringmq.client.admin.Admin} manages topics, tables, groups, offsets and users.
  * </ul>
  *
  * <p>An {@link io.ringmq.client.intercept.Interceptor} observes producers and consumers, for metrics and tracing.

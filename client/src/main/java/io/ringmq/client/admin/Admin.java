@@ -14,6 +14,7 @@ import java.util.List;
 public final class Admin implements AutoCloseable {
     private final Cluster cluster;
     private final Topics topics;
+    private final TableAdmin tables;
     private final Groups groups;
     private final Users users;
     private final Messages messages;
@@ -22,6 +23,7 @@ public final class Admin implements AutoCloseable {
     Admin(Cluster cluster) {
         this.cluster = cluster;
         topics = new Topics(cluster);
+        tables = new TableAdmin(cluster);
         groups = new Groups(cluster);
         users = new Users(cluster);
         messages = new Messages(cluster);
@@ -44,6 +46,11 @@ public final class Admin implements AutoCloseable {
 
     public Topics topics() {
         return topics;
+    }
+
+    /** Topics that keep the last value of each key; {@link io.ringmq.client.table.Tables} reads and writes them. */
+    public TableAdmin tables() {
+        return tables;
     }
 
     /** Consumer groups and their offsets. */

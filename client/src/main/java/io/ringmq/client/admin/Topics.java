@@ -164,13 +164,13 @@ public final class Topics {
                 .isPresent();
     }
 
-    private static Optional<TopicConfig> config(Ring ring, String topic) {
+    static Optional<TopicConfig> config(Ring ring, String topic) {
         return ring.find(Command.request(RequestCode.GET_TOPIC_CONFIG, new GetTopicConfigHeader(topic)))
                 .map(TopicConfig::decode);
     }
 
     /** Keeps what options have no word for, such as the flags of RocketMQ. */
-    private static Command put(TopicConfig was, TopicOptions options) {
+    static Command put(TopicConfig was, TopicOptions options) {
         TopicSettings wanted = options.applyTo(TopicSettings.of(was));
         if (wanted.writeQueues() > wanted.readQueues() && wanted.writeQueues() != was.writeQueueNums()) {
             throw new IllegalArgumentException("topic '" + was.topicName() + "' would have " + wanted.writeQueues()

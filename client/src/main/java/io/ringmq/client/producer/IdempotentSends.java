@@ -3,7 +3,7 @@ package io.ringmq.client.producer;
 import io.ringmq.client.call.Attempt;
 import io.ringmq.client.call.CallLimits;
 import io.ringmq.client.call.LeaderCalls;
-import io.ringmq.client.producer.IdempotentSends.Session;
+import io.ringmq.client.call.Numbering;
 import io.ringmq.client.producer.MessageSender.Attempts;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.client.route.TopicRouting;
@@ -15,9 +15,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,12 +45,12 @@ final class IdempotentSends {
     private final MessageSender sender;
     private final LeaderCalls calls;
     /** By broker name. */
-    private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+    private final Map<String, Numbering> sessions = new ConcurrentHashMap<>();
 
     private final UnreachableRings absent = new UnreachableRings(this::ask);
 
     /** Where messages may be numbered. */
-    private record Place(Session session, MessageQueue queue) {}
+    private record Place(Numbering session, MessageQueue queue) {}
 
     IdempotentSends(MessageSender sender, LeaderCalls calls) {
         this.sender = sender;
@@ -88,16 +86,16 @@ final class IdempotentSends {
         return calls.call(limits, anew -> sender.route(topic, anew), attempts).thenApply(answer -> {
             MessageQueue queue = attempts.queue();
             // The first id that comes is used; one that another request asked for meanwhile is forgotten.
-            Session opened = session(queue.brokerName(), answer);
-            Session known = sessions.putIfAbsent(queue.brokerName(), opened);
+            Numbering opened = session(queue.brokerName(), answer);
+            Numbering known = sessions.putIfAbsent(queue.brokerName(), opened);
             return new Place(known == null ? opened : known, queue);
         });
     }
 
-    private static Session session(String brokerName, Command answer) {
+    private static Numbering session(String brokerName, Command answer) {
         String id = SequenceFields.producerId(answer);
         if (answer.code() == ResponseCode.SUCCESS && id != null) {
-            return new Session(id);
+            return new Numbering(id);
         }
         boolean unknown = answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
         throw new SendException(
@@ -170,7 +168,7 @@ final class IdempotentSends {
         private CompletableFuture<SendReceipt> firstTo(TopicRouting routing, @Nullable String refused) {
             List<MessageQueue> queues = MessageSender.writable(routing);
             MessageQueue queue = choice.apply(queues, absent.avoid(queues, avoided(queues, refused)));
-            Session known = sessions.get(queue.brokerName());
+            Numbering known = sessions.get(queue.brokerName());
             if (known != null && known.isIdle(calls.nowMs())) {
                 sessions.remove(queue.brokerName(), known);
                 known = null;
@@ -242,76 +240,12 @@ final class IdempotentSends {
     }
 
     /**
-     * The numbers that a producer gives its messages at one ring. Thread-safe.
-     *
-     * <p>A number is settled when the caller has heard what became of its message. Every request tells the ring below which
-     * number all are settled, so that it need not remember them any longer.
-     */
-    static final class Session {
-        /** Rings forget producers that send nothing for a week; a new id costs one request. */
-        private static final long IDLE_MS = 24 * 3_600_000L;
-
-        private final String producerId;
-        /** How many messages of a claim are not settled, by the claim's first number. */
-        private final NavigableMap<Long, Integer> unsettled = new TreeMap<>();
-
-        private long next;
-        private long lastClaimMs;
-
-        /** @param producerId what the ring calls this producer */
-        Session(String producerId) {
-            this.producerId = producerId;
-        }
-
-        String producerId() {
-            return producerId;
-        }
-
-        /**
-         * Takes numbers for the messages of one request.
-         *
-         * @return the first one
-         */
-        synchronized long claim(int messages, long nowMs) {
-            lastClaimMs = nowMs;
-            long first = next;
-            next += messages;
-            unsettled.put(first, messages);
-            return first;
-        }
-
-        /** Settles messages of one claim, each to be settled once. */
-        synchronized void settle(long first, int messages) {
-            Map.Entry<Long, Integer> claim = unsettled.floorEntry(first);
-            if (claim == null) {
-                throw new IllegalStateException("message " + first + " was settled before");
-            }
-            int left = claim.getValue() - messages;
-            if (left > 0) {
-                unsettled.put(claim.getKey(), left);
-            } else {
-                unsettled.remove(claim.getKey());
-            }
-        }
-
-        /** Whether it has numbered nothing for so long that the ring may have forgotten it. */
-        synchronized boolean isIdle(long nowMs) {
-            return unsettled.isEmpty() && next > 0 && nowMs - lastClaimMs > IDLE_MS;
-        }
-
-        /** The number below which all messages are settled. */
-        synchronized long settledBelow() {
-            return unsettled.isEmpty() ? next : unsettled.firstKey();
-        }
-    }
-
-    /**
      * Messages that have their numbers, and with them their place: every attempt goes to the same queue.
      *
      * @param first number of the first one
      * @param maybeStored whether an attempt may have stored them, as far as anybody heard
      */
-    record Claim(Session session, MessageQueue queue, long first, int messages, AtomicBoolean maybeStored) {
+    record Claim(Numbering session, MessageQueue queue, long first, int messages, AtomicBoolean maybeStored) {
 
         /** One of the messages. */
         Claim part(int index) {

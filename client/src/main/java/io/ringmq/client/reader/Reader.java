@@ -8,6 +8,7 @@ import io.ringmq.client.consumer.Start;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.intercept.Interceptors;
 import io.ringmq.client.internal.Arguments;
+import io.ringmq.client.internal.Internal;
 import io.ringmq.remoting.body.MessageQueue;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,7 @@ public final class Reader implements AutoCloseable {
     private final ReadAhead readAhead;
     private final Sources sources;
     private final Interceptors interceptors;
+    private final GroupProgress progress;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** What this reader has stored. Commits hold its lock, so that an older one can not overtake a newer one. */
@@ -65,6 +67,7 @@ public final class Reader implements AutoCloseable {
         this.readAhead = readAhead;
         this.sources = sources;
         this.interceptors = interceptors;
+        progress = new GroupProgress(requests, readAhead);
     }
 
     /** Starts describing a reader. */
@@ -88,6 +91,7 @@ public final class Reader implements AutoCloseable {
      */
     public List<ReceivedMessage> poll(int maxMessages, Duration timeout) {
         requireOpen();
+        progress.rewindIfDue();
         long sinceNanos = interceptors.nowNanos();
         try {
             List<ReceivedMessage> messages =
@@ -111,7 +115,7 @@ public final class Reader implements AutoCloseable {
 
     /** Whether {@link #poll} has returned everything that the queues had when they last answered. Paused queues do not count. */
     public boolean isAtEnd() {
-        return readAhead.isAtEnd();
+        return !progress.isRewindDue() && readAhead.isAtEnd();
     }
 
     /** The bytes of messages that are read ahead or on their way, for metrics. */
@@ -207,6 +211,27 @@ public final class Reader implements AutoCloseable {
         synchronized (committed) {
             store(copy);
         }
+    }
+
+    /**
+     * Has the next {@link #poll} go back to the group's offsets, or to where the reader began in a queue without one. Call it to give
+     * up messages that were polled for a {@linkplain io.ringmq.client.table.Step step} which is not going to be committed.
+     *
+     * @throws IllegalStateException if the reader has no group
+     */
+    public void rewind() {
+        requireGroup();
+        progress.rewind();
+    }
+
+    /** The positions as of now, for a step to commit. */
+    @Internal
+    public GroupProgress.Mark mark() {
+        requireGroup();
+        synchronized (committed) {
+            committed.clear();
+        }
+        return progress.mark();
     }
 
     /** Ends the reader and a {@link #poll} that waits. Commits nothing. May be called again. */

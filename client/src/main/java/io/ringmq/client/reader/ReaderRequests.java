@@ -23,9 +23,12 @@ import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.HeaderEncoding;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of a reader. Only {@link #commit} changes anything on a ring. Thread-safe. */
@@ -49,6 +52,7 @@ final class ReaderRequests {
     private final LeaderCalls calls;
     private final @Nullable String group;
     private final CallLimits limits;
+    private final Map<MessageQueue, Long> known = new ConcurrentHashMap<>();
 
     /**
      * One pull.
@@ -87,14 +91,29 @@ final class ReaderRequests {
 
     /** Where to begin in a queue: at the group's offset if there is one, else at the start. */
     CompletableFuture<Long> begin(MessageQueue queue, Start start) {
-        if (group == null) {
-            return offset(queue, start);
-        }
-        Header header = new QueryConsumerOffsetHeader(group, queue.topic(), queue.queueId(), false);
+        return group == null ? offset(queue, start) : stored(queue, () -> offset(queue, start));
+    }
+
+    /** The group's offset in a queue, or another one if it has none. */
+    CompletableFuture<Long> stored(MessageQueue queue, Supplier<CompletableFuture<Long>> otherwise) {
+        Header header = new QueryConsumerOffsetHeader(group(), queue.topic(), queue.queueId(), false);
         return call(queue, RequestCode.QUERY_CONSUMER_OFFSET, header)
                 .thenCompose(answer -> answer.code() == ResponseCode.QUERY_NOT_FOUND
-                        ? offset(queue, start)
-                        : CompletableFuture.completedFuture(offsetIn(answer, queue)));
+                        ? otherwise.get()
+                        : CompletableFuture.completedFuture(offsetIn(answer, queue)))
+                .thenApply(offset -> {
+                    known.put(queue, offset);
+                    return offset;
+                });
+    }
+
+    /** The group's offsets as this reader has last read or stored them; where it has none, the reader's start. */
+    Map<MessageQueue, Long> known() {
+        return known;
+    }
+
+    String group() {
+        return Objects.requireNonNull(group);
     }
 
     /** The offset of one end of a queue, or of a time. */
@@ -114,12 +133,12 @@ final class ReaderRequests {
 
     /** Stores an offset of the group; the result is that offset. */
     CompletableFuture<Long> commit(MessageQueue queue, long offset) {
-        Header header =
-                new UpdateConsumerOffsetHeader(Objects.requireNonNull(group), queue.topic(), queue.queueId(), offset);
+        Header header = new UpdateConsumerOffsetHeader(group(), queue.topic(), queue.queueId(), offset);
         return call(queue, RequestCode.UPDATE_CONSUMER_OFFSET, header).thenApply(answer -> {
             if (answer.code() != ResponseCode.SUCCESS) {
                 throw Answers.refusal("commit the offset of " + name(queue), queue.brokerName(), answer);
             }
+            known.put(queue, offset);
             return offset;
         });
     }

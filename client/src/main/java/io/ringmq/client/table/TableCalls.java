@@ -1,0 +1,254 @@
+package io.ringmq.client.table;
+
+import io.ringmq.client.call.Answers;
+import io.ringmq.client.call.CallLimits;
+import io.ringmq.client.call.ClientNetwork;
+import io.ringmq.client.call.LeaderCalls;
+import io.ringmq.client.call.Target;
+import io.ringmq.client.internal.Failures;
+import io.ringmq.client.route.ClientException;
+import io.ringmq.client.route.TopicNotFoundException;
+import io.ringmq.client.route.TopicRouting;
+import io.ringmq.remoting.body.TableBodies.Page;
+import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.TableHeaders.KeyHeader;
+import io.ringmq.remoting.header.TableHeaders.RangeHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.Header;
+import io.ringmq.remoting.protocol.HeaderEncoding;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the ring of a table, and asks its leader until the time is up. Thread-safe. */
+final class TableCalls {
+    /** What the calls that are under way may take, with {@link #CALL_BYTES} for each. One call is always let through. */
+    static final long MAX_PENDING_BYTES = 64L << 20;
+
+    /** So that there are no more calls than a ring keeps results of steps for one client. */
+    private static final int CALL_BYTES = 8 << 10;
+
+    /** Every request is safe to repeat, so a leader that is silent is not waited for any longer. */
+    private static final long MAX_ATTEMPT_MS = 3_000;
+
+    private static final int ATTEMPTS_PER_TIMEOUT = 3;
+
+    private final ClientNetwork network;
+    private final LeaderCalls calls;
+    private final long timeoutMs;
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final Set<Runnable> closings = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** The route of a topic shows that it is no table. */
+    static final class NoTableException extends ClientException {
+        private static final long serialVersionUID = 1L;
+
+        NoTableException(String message) {
+            super(message, null);
+        }
+    }
+
+    TableCalls(ClientNetwork network, long timeoutMs) {
+        this.network = network;
+        this.calls = network.calls();
+        this.timeoutMs = timeoutMs;
+    }
+
+    long nowMs() {
+        return calls.nowMs();
+    }
+
+    /** Of a call that begins now. */
+    long deadlineMs() {
+        return nowMs() + timeoutMs;
+    }
+
+    CompletableFuture<Page> get(String table, String key) {
+        return read(table, RequestCode.GET_TABLE_KEY, new KeyHeader(table, key));
+    }
+
+    CompletableFuture<Page> range(String table, String prefix, String after, int limit) {
+        return read(table, RequestCode.GET_TABLE_RANGE, new RangeHeader(table, prefix, after, limit, false));
+    }
+
+    private CompletableFuture<Page> read(String table, int code, Header header) {
+        long deadlineMs = deadlineMs();
+        return counted(0, () -> ask(table, Command.request(code, header), deadlineMs, attemptMs()))
+                .thenApply(answer -> {
+                    if (answer.code() != ResponseCode.SUCCESS) {
+                        throw refusal("read table '" + table + "'", answer);
+                    }
+                    return Page.decode(answer.body());
+                });
+    }
+
+    /** The answer to a request of a watch, which is sent after a pause. */
+    CompletableFuture<Command> watch(String table, Command request, long pauseMs) {
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        if (pauseMs == 0) {
+            pause.complete(null);
+        } else {
+            calls.expire(pause, pauseMs, () -> new ClientException("the pause is over", null));
+        }
+        long attemptMs = WatchCursor.WAIT_MS + MAX_ATTEMPT_MS;
+        return pause.exceptionally(over -> null)
+                .thenCompose(now -> ask(table, request, deadlineMs() + attemptMs, attemptMs));
+    }
+
+    private CompletableFuture<Command> ask(String table, Command request, long deadlineMs, long attemptMs) {
+        Command marked = LeaderFields.redirectable(request.withEncoding(HeaderEncoding.BINARY));
+        Target.Source source = (routing, avoided) -> new Target(ringOf(routing), marked);
+        return route(table, deadlineMs)
+                .thenCompose(known -> call(table, source, deadlineMs, attemptMs))
+                .thenCompose(answer -> afterNewRoutes(List.of(table), answer));
+    }
+
+    /** Asks until an answer is final; the last answer, or a failure, when the time is up. */
+    CompletableFuture<Command> call(String topic, Target.Source source, long deadlineMs) {
+        return call(topic, source, deadlineMs, attemptMs());
+    }
+
+    private CompletableFuture<Command> call(String topic, Target.Source source, long deadlineMs, long attemptMs) {
+        CallLimits limits = new CallLimits(Math.max(1, deadlineMs - nowMs()), attemptMs, Answers.TRANSIENT);
+        return calls.call(limits.untilTimeout(), anew -> calls.route(topic, anew), source);
+    }
+
+    private long attemptMs() {
+        return Math.min(MAX_ATTEMPT_MS, Math.max(1, timeoutMs / ATTEMPTS_PER_TIMEOUT));
+    }
+
+    /** The same answer. If it says that a topic is gone, that may be in another ring by now, which the next call is to know. */
+    CompletableFuture<Command> afterNewRoutes(List<String> topics, Command answer) {
+        if (answer.code() != ResponseCode.TOPIC_NOT_EXIST) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        return CompletableFuture.allOf(
+                        topics.stream().map(topic -> calls.route(topic, true)).toArray(CompletableFuture[]::new))
+                .handle((all, failure) -> answer);
+    }
+
+    /** The route of a topic. Waits for nameservers and for rings without a leader, but not for a topic to be created. */
+    CompletableFuture<TopicRouting> route(String topic, long deadlineMs) {
+        Lookup lookup = new Lookup(topic, deadlineMs);
+        lookup.nextRound();
+        return lookup.result;
+    }
+
+    /** The one ring of a table. */
+    static String ringOf(TopicRouting table) {
+        Set<String> rings = table.replicas().keySet();
+        if (rings.size() > 1) {
+            throw new NoTableException("topic '" + table.topic() + "' is no table: it is in the rings "
+                    + String.join(", ", rings) + ", and a table is in one; create tables with 'ringmq table create'");
+        }
+        return rings.stream()
+                .findFirst()
+                .orElseThrow(() -> new ClientException("no node of the ring of '" + table.topic() + "' runs", null));
+    }
+
+    /** @param what was asked, such as {@code read table 'config'} */
+    static ClientException refusal(String what, Command answer) {
+        String remark = String.valueOf(answer.remark()).strip();
+        boolean isOld = answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED && remark.endsWith("not supported");
+        return new ClientException(
+                "can not " + what + ": "
+                        + (isOld ? "its broker has no tables; it needs a later release of RingMQ" : remark),
+                null);
+    }
+
+    /** Makes a call if there is room for it. */
+    <T> CompletableFuture<T> counted(int bodyBytes, Supplier<CompletableFuture<T>> call) {
+        requireOpen();
+        long bytes = Math.max(bodyBytes, CALL_BYTES);
+        long before = pendingBytes.getAndAdd(bytes);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<T> made = before > 0 && before + bytes > MAX_PENDING_BYTES
+                ? CompletableFuture.failedFuture(new ClientException(
+                        "nothing was sent: " + MAX_PENDING_BYTES / CALL_BYTES + " calls or " + (MAX_PENDING_BYTES >> 20)
+                                + " MiB are under way; wait for some of their results",
+                        null))
+                : CompletableFuture.completedFuture(call).thenCompose(Supplier::get);
+        made.whenComplete((value, failure) -> {
+            pendingBytes.addAndGet(-bytes);
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(Failures.cause(failure));
+            }
+        });
+        return result;
+    }
+
+    void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("the client of tables is closed");
+        }
+    }
+
+    /** Has something closed together with the client, unless it has ended before. */
+    void closesWithClient(Runnable closing, CompletableFuture<Void> ended) {
+        closings.add(closing);
+        ended.whenComplete((done, failure) -> closings.remove(closing));
+        if (closed) {
+            closing.run();
+        }
+    }
+
+    synchronized void close() {
+        if (!closed) {
+            closed = true;
+            closings.forEach(Runnable::run);
+            network.close();
+        }
+    }
+
+    private final class Lookup implements LeaderCalls.InRounds {
+        private final String topic;
+        private final long deadlineMs;
+        private final CompletableFuture<TopicRouting> result = new CompletableFuture<>();
+        private @Nullable Throwable lastFailure;
+        private int rounds;
+
+        Lookup(String topic, long deadlineMs) {
+            this.topic = topic;
+            this.deadlineMs = deadlineMs;
+        }
+
+        @Override
+        public void nextRound() {
+            calls.within(Math.max(1, deadlineMs - nowMs()), calls.route(topic, false))
+                    .whenComplete((routing, failure) -> {
+                        if (routing != null) {
+                            result.complete(routing);
+                        } else {
+                            failed(failure);
+                        }
+                    });
+        }
+
+        /** A look-up that the deadline cuts short says less than the one before. */
+        private void failed(Throwable failure) {
+            boolean isLate = nowMs() >= deadlineMs;
+            if (!isLate || rounds == 0) {
+                lastFailure = Failures.cause(failure);
+            }
+            if (isLate || (lastFailure instanceof TopicNotFoundException missing && missing.isCertain())) {
+                closed();
+            } else {
+                calls.afterBackoff(this, ++rounds);
+            }
+        }
+
+        @Override
+        public void closed() {
+            result.completeExceptionally(lastFailure);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.ringmq.client.table;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.AdminException;
+import io.ringmq.client.consumer.StartPosition;
+import io.ringmq.client.fake.FakeBroker;
+import io.ringmq.client.fake.FakeNameserver;
+import io.ringmq.client.fake.FakeNode;
+import io.ringmq.client.producer.Message;
+import io.ringmq.client.reader.Reader;
+import io.ringmq.client.route.ClientException;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
+import io.ringmq.remoting.body.StepBody;
+import io.ringmq.remoting.body.TableBodies;
+import io.ringmq.remoting.header.SendHeaders.SequenceFields;
+import io.ringmq.remoting.header.TableHeaders.ConflictHeader;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.RequestHandler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+
+/** The client of tables against a broker on loopback whose answers the test decides. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TablesTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final int STEP = RequestCode.COMMIT_STEP;
+    private static final RequestHandler SILENCE = (request, responder) -> {};
+    private static final RequestHandler COMMITTED =
+            (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, null)
+                    .withBody(new StepBody.Committed(List.of(7L), List.of()).encode()));
+    private static final RequestHandler CONFLICT = (request, responder) -> responder.reply(
+            request.reply(ResponseCode.STEP_CONFLICT, null).withHeader(new ConflictHeader(false, 0, 5)));
+
+    private final FakeBroker broker = new FakeBroker("in");
+    private final FakeNode node = broker.node();
+    private final FakeNameserver nameserver = new FakeNameserver()
+            .brokers(new BrokerData("c", "a", Map.of(0L, node.address()), null, false))
+            .route("t", "a", 1, node.address())
+            .route("in", "a", 1, node.address());
+    private final Tables tables =
+            Tables.builder().nameservers(nameserver.address()).timeout(LONG).open();
+    private final Table table = tables.table("t");
+
+    @BeforeEach
+    void giveProducerIds() {
+        AtomicInteger ids = new AtomicInteger();
+        node.on(
+                RequestCode.OPEN_PRODUCER,
+                (request, responder) -> responder.reply(SequenceFields.withProducerId(
+                        request.reply(ResponseCode.SUCCESS, null), "p" + ids.incrementAndGet())));
+    }
+
+    @AfterEach
+    void stop() {
+        tables.close();
+        nameserver.close();
+        broker.close();
+    }
+
+    @Test
+    void aRepetitionHasTheSameNumbersAndTheNextStepSettlesThem() {
+        node.on(STEP, inTurn(answer(ResponseCode.SYSTEM_ERROR), answer(ResponseCode.SYSTEM_BUSY), COMMITTED));
+        assertEquals(7, table.put("k", "v"));
+        table.delete("k");
+
+        SequenceFields first = new SequenceFields("p1", 0, 0);
+        assertEquals(List.of(first, first, first, new SequenceFields("p1", 1, 1)), numbers());
+    }
+
+    @Test
+    void conflictRefusalAndUnknownOutcomeDiffer() {
+        Executable create = () -> table.create("k", "v");
+        node.on(STEP, inTurn(answer(ResponseCode.SYSTEM_ERROR), CONFLICT));
+        assertFails(ConflictException.class, "key 'k' of table 't' is at version 5, not absent", create);
+
+        node.on(STEP, answer(ResponseCode.STEP_OVER_BUDGET));
+        assertFails(ClientException.class, "remark 9205", create);
+
+        node.on(STEP, inTurn(answer(ResponseCode.SYSTEM_ERROR), answer(ResponseCode.STEP_OVER_BUDGET)));
+        assertFails(UnknownOutcomeException.class, "remark 9205", create);
+    }
+
+    @Test
+    void aStepWithoutAnAnswerIsUnknownWhenItsClientClosesOrItsThreadIsInterrupted() throws InterruptedException {
+        BlockingQueue<Command> arrived = new LinkedBlockingQueue<>();
+        node.on(STEP, (request, responder) -> arrived.add(request));
+        CompletableFuture<Long> written = table.writeAsync(Write.put("k", "v"));
+        arrived.take();
+        Thread.currentThread().interrupt();
+        assertFails(UnknownOutcomeException.class, "interrupted", () -> table.put("k", "v"));
+        assertTrue(Thread.interrupted());
+
+        tables.close();
+        assertSame(
+                UnknownOutcomeException.class,
+                causeOf(assertThrows(CompletionException.class, written::join)).getClass());
+    }
+
+    @Test
+    void aForgottenClientGetsNewNumbersOnlyForWhatWasNeverStored() {
+        RequestHandler forgotten = answer(ResponseCode.UNKNOWN_PRODUCER);
+        node.on(STEP, inTurn(forgotten, COMMITTED, answer(ResponseCode.SYSTEM_ERROR), forgotten, COMMITTED));
+        table.put("k", "v");
+        assertFails(UnknownOutcomeException.class, "", () -> table.put("k", "v"));
+        table.put("k", "v");
+        assertEquals(
+                List.of("p1", "p2", "p2", "p2", "p3"),
+                numbers().stream().map(SequenceFields::producerId).toList());
+    }
+
+    @Test
+    void badInputIsRefusedBeforeAnythingIsSent() {
+        nameserver.route("far", "b", 1, "127.0.0.1:1").route("both", "a", 1, node.address());
+        nameserver.route("both", "b", 1, "127.0.0.1:1");
+        Class<IllegalArgumentException> illegal = IllegalArgumentException.class;
+        assertFails(illegal, "0 bytes", () -> table.put("", "v"));
+        assertFails(illegal, "1026 bytes", () -> table.get("é".repeat(513)));
+        assertFails(illegal, "U+0001", () -> table.delete("a\1b"));
+        assertFails(illegal, "surrogate", () -> table.range("\ud83d"));
+        assertFails(illegal, "maxMessageBytes", () -> table.put("k", new byte[16 << 20]));
+        assertFails(illegal, "time to live", () -> Write.put("k", "v").withTimeToLive(Duration.ZERO));
+        assertFails(
+                illegal,
+                "table 't' is in a, table 'far' is in b",
+                () -> step().write(tables.table("far"), Write.delete("k")).commit());
+        assertFails(
+                illegal,
+                "topic 'far' is in b",
+                () -> step().send(Message.of("far", "m")).commit());
+        assertFails(
+                illegal,
+                "ordering key 'a' of topic 'both' is in b",
+                () -> step().send(Message.of("both", "m").withOrderingKey("a")).commit());
+        assertFails(
+                TableCalls.NoTableException.class,
+                "rings a, b",
+                () -> tables.table("both").get("k"));
+        assertTrue(String.valueOf(assertThrows(
+                                ClientException.class,
+                                () -> tables.table("none").put("k", "v"))
+                        .getMessage())
+                .contains("no broker has it"));
+        assertEquals(List.of(), node.requests(RequestCode.OPEN_PRODUCER));
+
+        node.on(STEP, COMMITTED);
+        for (int i = 0; i < 4; i++) {
+            step().send(Message.of("both", "to the queue in the table's ring")).commit();
+        }
+    }
+
+    @Test
+    void callsUnderWayAreBounded() {
+        node.on(STEP, SILENCE);
+        byte[] value = new byte[(int) (TableCalls.MAX_PENDING_BYTES / 8)];
+        node.on(RequestCode.OPEN_PRODUCER, SILENCE);
+        for (int i = 0; i < 8; i++) {
+            assertFalse(table.writeAsync(Write.put("k", value)).isDone());
+        }
+        assertFails(ClientException.class, "nothing was sent", () -> table.get("k"));
+    }
+
+    @Test
+    void aBrokerWithoutTablesIsToldAndGetsNoTopic() {
+        RequestHandler old = (request, responder) -> responder.reply(request.reply(
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED, " request type " + request.code() + " not supported"));
+        node.on(STEP, old).on(RequestCode.GET_TABLE_KEY, old).on(RequestCode.LIST_TABLES, old);
+        node.on(RequestCode.GET_TOPIC_CONFIG, answer(ResponseCode.TOPIC_NOT_EXIST));
+        assertFails(ClientException.class, "later release", () -> table.get("k"));
+        assertFails(ClientException.class, "later release", () -> table.put("k", "v"));
+        try (Admin admin =
+                Admin.builder().nameservers(nameserver.address()).timeout(LONG).build()) {
+            assertFails(AdminException.class, "upgrade", () -> admin.tables().create("new"));
+            assertEquals(List.of(), admin.tables().list());
+        }
+        assertEquals(List.of(), node.requests(RequestCode.UPDATE_AND_CREATE_TOPIC));
+    }
+
+    @Test
+    void afterAFailedStepTheReaderGoesBackAndWhatItHadPolledIsNotCommitted() {
+        List.of("0", "1", "2", "3").forEach(body -> broker.store(body, null));
+        broker.commit(1);
+        node.on(STEP, inTurn(COMMITTED, CONFLICT, COMMITTED));
+        try (Reader reader = Reader.builder()
+                .nameservers(nameserver.address())
+                .topic("in")
+                .group("g")
+                .startAt(StartPosition.EARLIEST)
+                .timeout(LONG)
+                .open()) {
+            assertEquals("1", reader.poll(1, LONG).get(0).text());
+            step().progress(reader).commit();
+            broker.commit(2);
+
+            assertEquals("2", reader.poll(1, LONG).get(0).text());
+            Step failing = step().progress(reader);
+            assertEquals("3", reader.poll(1, LONG).get(0).text());
+            Step behindIt = step().progress(reader);
+            assertThrows(ConflictException.class, failing::commit);
+            assertFalse(reader.isAtEnd());
+            assertFails(ConflictException.class, "poll again", behindIt::commit);
+
+            assertEquals("2", reader.poll(1, LONG).get(0).text());
+            step().progress(reader).commit();
+        }
+        assertEquals(
+                List.of("1-2", "2-3", "2-3"),
+                node.requests(STEP).stream()
+                        .map(request ->
+                                StepBody.decode(request.body()).progress().get(0))
+                        .map(progress -> progress.from() + "-" + progress.to())
+                        .toList());
+    }
+
+    @Test
+    void aWatchOutlastsFailuresSaysWhenItBeginsAgainAndEndsWithARefusal() {
+        node.on(RequestCode.GET_TABLE_RANGE, inTurn(page(1, "a"), page(9, "c"), answer(17), page(1, "d")));
+        node.on(
+                RequestCode.GET_TABLE_CHANGES,
+                inTurn(
+                        answer(ResponseCode.SERVICE_NOT_AVAILABLE),
+                        page(2, "b"),
+                        answer(ResponseCode.PULL_OFFSET_MOVED),
+                        answer(ResponseCode.TOPIC_NOT_EXIST),
+                        answer(ResponseCode.NO_PERMISSION)));
+        List<String> heard = new ArrayList<>();
+        Watch watch = table.watch("", event -> heard.add(event.toString()));
+
+        Throwable end = causeOf(assertThrows(CompletionException.class, watch.ended()::join));
+        assertEquals("can not watch table 't': remark 16", end.getMessage());
+        assertEquals(
+                "begin, put a at version 1, ready at version 1, put b at version 2, "
+                        + "begin again: remark 21, put c at version 9, ready at version 9, "
+                        + "begin again: table 't' was deleted, put d at version 1, ready at version 1",
+                String.join(", ", heard));
+    }
+
+    @Test
+    void aWatchAsksNoFurtherThanItIsPolledAndEndsWithItsClient() {
+        node.on(RequestCode.GET_TABLE_RANGE, page(1, "a"));
+        node.on(RequestCode.GET_TABLE_CHANGES, inTurn(page(2, "b"), SILENCE));
+        node.on(RequestCode.GET_TABLE_KEY, page(2, "b"));
+        Watch watch = table.watch("");
+        assertEquals(3, watch.poll(Duration.ZERO).size());
+        assertEquals("b", watch.poll(LONG).get(0).entry().key());
+        assertEquals("value of b", table.get("b").orElseThrow().text());
+        assertEquals(1, node.requests(RequestCode.GET_TABLE_CHANGES).size());
+
+        node.on(RequestCode.GET_TABLE_CHANGES, (request, responder) -> watch.close());
+        assertEquals(List.of(), watch.poll(LONG));
+        Watch other = table.watch("");
+        tables.close();
+        assertTrue(other.ended().isDone());
+    }
+
+    private Step step() {
+        return tables.step().write(table, Write.put("k", "v"));
+    }
+
+    private List<SequenceFields> numbers() {
+        return node.requests(STEP).stream()
+                .map(request -> Objects.requireNonNull(SequenceFields.of(request)))
+                .toList();
+    }
+
+    private static RequestHandler page(long version, String key) {
+        TableBodies.Row row = new TableBodies.Row(key, false, UTF_8.encode("value of " + key), 0, version, 0, 0);
+        return (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, null)
+                .withBody(new TableBodies.Page(1, version, false, "", List.of(row)).encode()));
+    }
+
+    private static RequestHandler answer(int code) {
+        return (request, responder) -> responder.reply(request.reply(code, "remark " + code));
+    }
+
+    /** The last one stays. */
+    private static RequestHandler inTurn(RequestHandler... handlers) {
+        AtomicInteger turn = new AtomicInteger();
+        return (request, responder) ->
+                handlers[Math.min(turn.getAndIncrement(), handlers.length - 1)].handle(request, responder);
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        return Objects.requireNonNull(failure.getCause());
+    }
+
+    private static void assertFails(Class<? extends RuntimeException> exactly, String words, Executable call) {
+        RuntimeException failure = assertThrows(RuntimeException.class, call);
+        assertSame(exactly, failure.getClass(), failure::toString);
+        assertTrue(String.valueOf(failure.getMessage()).contains(words), failure::toString);
+    }
+}
