@@ -6,9 +6,12 @@ import io.ringmq.cluster.LocalCluster;
 import io.ringmq.examples.AdminExample;
 import io.ringmq.examples.BroadcastExample;
 import io.ringmq.examples.CircuitBreakerExample;
+import io.ringmq.examples.ConfigurationExample;
+import io.ringmq.examples.CounterExample;
 import io.ringmq.examples.FilterExample;
 import io.ringmq.examples.IdempotentExample;
 import io.ringmq.examples.InterceptorExample;
+import io.ringmq.examples.LockExample;
 import io.ringmq.examples.OrderedExample;
 import io.ringmq.examples.ReaderExample;
 import io.ringmq.examples.RequestExample;
@@ -110,6 +113,26 @@ class ExamplesIT {
     void timesAndRecalls() throws InterruptedException {
         cluster.createTopic("reminders", 4);
         assertEquals("order-18", TimedExample.run(nameservers));
+    }
+
+    @Test
+    void watchedConfiguration() throws InterruptedException {
+        assertEquals(
+                List.of("{shop/currency=EUR}", "{shop/currency=EUR, shop/discount=10}", "{shop/discount=10}"),
+                ConfigurationExample.run(nameservers));
+    }
+
+    @Test
+    void aLockWithALease() {
+        assertEquals(
+                List.of("anna wrote", "bert took over", "anna is fenced off", "report by bert"),
+                LockExample.run(nameservers));
+    }
+
+    @Test
+    void anExactCounter() {
+        cluster.createTopic("clicks", 4);
+        assertEquals(100, CounterExample.run(nameservers));
     }
 
     @Test
