@@ -34,7 +34,7 @@ final class SendRouting {
     Destination destination(Call call, Send send) {
         requireAllowedName(send.topic());
         TopicSource.Found topic = find(call, send);
-        if (!topic.config().writable()) {
+        if (!topic.config().takesSends()) {
             throw new RefusedException(
                     Reason.FORBIDDEN, "the topic[" + send.topic() + "] sending message is forbidden");
         }

@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import io.ringmq.remoting.body.TopicBodies;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -126,6 +127,11 @@ public record TopicConfig(
 
     public boolean writable() {
         return (permission & WRITE) != 0;
+    }
+
+    /** Whether a send is stored: also while the topic is only taken out of the routes. */
+    public boolean takesSends() {
+        return writable() || "true".equals(attributes.get(TopicBodies.TopicConfig.LATE_SENDS));
     }
 
     public boolean inheritable() {

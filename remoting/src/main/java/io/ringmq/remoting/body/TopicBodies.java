@@ -33,6 +33,9 @@ public final class TopicBodies {
             attributes = Ordered.copyOf(attributes);
         }
 
+        /** Attribute of a read-only topic that still stores the sends of producers with older routes, as RocketMQ does. */
+        public static final String LATE_SENDS = "late.sends";
+
         /** The only filter type that clients use. */
         public static final String SINGLE_TAG = "SINGLE_TAG";
 
