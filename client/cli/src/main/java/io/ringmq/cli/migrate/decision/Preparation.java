@@ -1,0 +1,138 @@
+package io.ringmq.cli.migrate.decision;
+
+import io.ringmq.remoting.body.GroupBodies.RetryPolicyBody;
+import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
+import io.ringmq.remoting.body.PopBodies.SetRequestModeBody;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.Priorities;
+import io.ringmq.remoting.message.TopicNames;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What one ring lacks. It is written in the order of the fields: clients find the ring with the first topic, and by then their groups
+ * and modes must be there. Nothing in it closes a topic or moves an offset back.
+ *
+ * @param offsets first offsets of queues that a group has none for
+ */
+public record Preparation(
+        List<SubscriptionGroupBody> groups,
+        List<SetRequestModeBody> modes,
+        List<TopicConfig> topics,
+        List<UpdateConsumerOffsetHeader> offsets) {
+
+    /** Compares a ring with all old brokers. */
+    public static Preparation of(
+            Inventory inventory, Catalog ring, List<SetRequestModeBody> oldModes, List<SetRequestModeBody> ringModes) {
+        List<TopicConfig> topics = new ArrayList<>();
+        List<UpdateConsumerOffsetHeader> offsets = new ArrayList<>();
+        Set<String> moving = new HashSet<>();
+        for (Placement topic : Stream.concat(
+                        inventory.topics().stream().filter(one -> inventory.obstacle(one) == null),
+                        readDeadLetters(inventory))
+                .toList()) {
+            TopicConfig known = ring.topics().get(topic.name());
+            TopicConfig wanted = known == null ? copy(topic, inventory.rings().size()) : known;
+            if (inventory.reasonOrdered(topic) != null && !TopicNames.isDeadLetter(topic.name())) {
+                Map<String, String> attributes = new TreeMap<>(wanted.attributes());
+                attributes.put(Placement.ORDERED, "true");
+                wanted = Placement.changed(wanted, wanted.perm(), attributes);
+            }
+            if (!wanted.equals(known)) {
+                topics.add(wanted);
+            }
+            moving.add(topic.name());
+            addOffsets(inventory, ring, wanted, offsets);
+        }
+        Set<List<String>> set = ringModes.stream().map(Preparation::key).collect(Collectors.toCollection(HashSet::new));
+        List<SetRequestModeBody> modes = oldModes.stream()
+                .filter(mode -> moving.contains(mode.topic()) && GroupNames.reasonInvalid(mode.consumerGroup()) == null)
+                .filter(mode -> set.add(key(mode)))
+                .toList();
+        return new Preparation(groups(inventory, ring), modes, topics, offsets);
+    }
+
+    /** Dead-letter topics that an application consumes. */
+    private static Stream<Placement> readDeadLetters(Inventory inventory) {
+        return inventory.old().stream()
+                .flatMap(broker -> broker.topics().keySet().stream())
+                .filter(topic -> TopicNames.isDeadLetter(topic)
+                        && TopicNames.reasonInvalid(topic) == null
+                        && !inventory.readers(topic).isEmpty())
+                .distinct()
+                .map(inventory::placement);
+    }
+
+    private static TopicConfig copy(Placement topic, int ringCount) {
+        if (TopicNames.isDeadLetter(topic.name())) {
+            return TopicConfig.of(topic.name(), 1, Permissions.READ_WRITE);
+        }
+        Map<String, String> attributes = new TreeMap<>();
+        int perm = 0;
+        boolean order = false;
+        for (TopicConfig config : topic.old().values()) {
+            config.attributes().forEach(attributes::putIfAbsent);
+            perm |= config.perm() & Permissions.READ;
+            order |= config.order();
+        }
+        int queues = (int) topic.queuesOnRing(ringCount);
+        return new TopicConfig(topic.name(), queues, queues, perm, TopicConfig.SINGLE_TAG, 0, order, attributes);
+    }
+
+    /** Without an offset a group that starts late would begin at the end of the queue. Broadcasting clients keep their own. */
+    private static void addOffsets(
+            Inventory inventory, Catalog ring, TopicConfig topic, List<UpdateConsumerOffsetHeader> offsets) {
+        for (String group : inventory.readers(topic.topicName())) {
+            RunningGroup running = inventory.running().get(group);
+            if ((running != null && running.broadcast() != null) || GroupNames.reasonInvalid(group) != null) {
+                continue;
+            }
+            Map<Integer, Long> committed = ring.committed(topic.topicName(), group);
+            for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+                if (!committed.containsKey(queueId)) {
+                    offsets.add(new UpdateConsumerOffsetHeader(group, topic.topicName(), queueId, 0));
+                }
+            }
+        }
+    }
+
+    /** A group that a heartbeat has made on the ring gets its settings; one that has others keeps them. */
+    private static List<SubscriptionGroupBody> groups(Inventory inventory, Catalog ring) {
+        return inventory.groups().values().stream()
+                .filter(group -> GroupNames.reasonInvalid(group.groupName()) == null)
+                .filter(group -> {
+                    SubscriptionGroupBody known = ring.groups().get(group.groupName());
+                    return known == null || (hasDefaults(known) && !hasDefaults(group));
+                })
+                .toList();
+    }
+
+    static boolean hasDefaults(SubscriptionGroupBody group) {
+        return behaviour(group).equals(behaviour(SubscriptionGroupBody.defaults(group.groupName())));
+    }
+
+    /** The settings that a ring acts on. */
+    static List<Object> behaviour(SubscriptionGroupBody group) {
+        return List.of(
+                group.consumeEnable(),
+                group.consumeBroadcastEnable(),
+                group.consumeMessageOrderly(),
+                group.retryQueueNums(),
+                group.retryMaxTimes(),
+                RetryPolicyBody.decode(group.groupRetryPolicy()),
+                group.attributes().getOrDefault(Priorities.FACTOR, String.valueOf(Priorities.FULL_FACTOR)));
+    }
+
+    private static List<String> key(SetRequestModeBody mode) {
+        return List.of(mode.topic(), mode.consumerGroup());
+    }
+}

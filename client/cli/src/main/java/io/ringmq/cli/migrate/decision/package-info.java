@@ -1,0 +1,5 @@
+/** What was read from the old brokers and the rings, and what follows from it. Nothing here sends a request or reads a clock. */
+@NullMarked
+package io.ringmq.cli.migrate.decision;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,222 @@
+package io.ringmq.cli.migrate.step;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.cli.migrate.decision.Choices;
+import io.ringmq.cli.migrate.decision.Direction;
+import io.ringmq.cli.migrate.decision.Finding;
+import io.ringmq.remoting.body.AccessBodies.AclBody;
+import io.ringmq.remoting.body.AccessBodies.EntryBody;
+import io.ringmq.remoting.body.AccessBodies.PolicyBody;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
+import io.ringmq.remoting.body.PopBodies.RequestMode;
+import io.ringmq.remoting.body.PopBodies.SetRequestModeBody;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.RequestCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Each step is killed while applications run, and is then repeated or undone: after each request that changes a setting or stores a
+ * message, and in a long run after every request.
+ */
+@SuppressWarnings("NullAway") // what is missing fails the test
+class InterruptionTest {
+    private static final String DEAD = "%DLQ%shipping";
+
+    private static final Set<Integer> WRITES = Set.of(
+            RequestCode.UPDATE_AND_CREATE_TOPIC,
+            RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+            RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+            RequestCode.SET_MESSAGE_REQUEST_MODE,
+            RequestCode.AUTH_CREATE_USER,
+            RequestCode.AUTH_CREATE_ACL,
+            RequestCode.SEND_MESSAGE_V2);
+
+    private static final class Shop {
+        final Twins twins = new Twins(TwinBroker.V4_9_8);
+        final Map<String, TwinProducer> producers = new TreeMap<>();
+
+        Shop() {
+            twins.a
+                    .topic("plain", 2, 6)
+                    .topic("keyed", 3, 6)
+                    .topic("archive", 1, 4)
+                    .topic("spread", 1, 6)
+                    .topic(DEAD, 1, 6);
+            twins.b.topic("plain", 1, 6).topic("spread", 2, 6).topic(DEAD, 1, 2);
+            twins.a.users.put("shop", new UserBody("shop", "secret-of-shop", "Normal", "enable"));
+            twins.a.rights.add(new AclBody(
+                    "User:shop",
+                    List.of(new PolicyBody(
+                            "Custom", List.of(new EntryBody("Topic:*", List.of("Pub"), List.of(), "Allow"))))));
+            twins.ring.users.put("root", new UserBody("root", "sealed", "Super", "enable"));
+            twins.a.modes.add(new SetRequestModeBody("plain", "shipping", RequestMode.POP, 0));
+            twins.consumer("shipping", "plain", group -> {});
+            twins.consumer("cache", "plain", group -> group.broadcasts = true);
+            twins.consumer("ledger", "keyed", group -> group.orderly = true);
+            twins.consumer("stock", "spread", group -> group.orderly = true);
+            List.of("plain", "keyed", "spread").forEach(topic -> producers.put(topic, twins.producer(topic)));
+            List.of("a0", "a1", "a2")
+                    .forEach(body -> twins.a.store(DEAD, 0, body, Map.of("DELAY", "3", "RETRY_TOPIC", "plain")));
+            twins.b.store(DEAD, 0, "b0", Map.of());
+            twins.pass(2_000);
+        }
+
+        void prepare() {
+            assertEquals(
+                    List.of(),
+                    Finding.blockers(new Prepare(twins.site, Choices.NONE).run().findings()));
+        }
+
+        void move(Direction direction) {
+            twins.move(direction, Choices.NONE).forEach(outcome -> assertTrue(outcome.arrived(), outcome::toString));
+        }
+
+        void finish() {
+            assertEquals(
+                    List.of(),
+                    new Status(twins.site, Choices.NONE)
+                            .finish(Twins.WAIT_MS, Twins.ROUTE_INTERVAL_MS)
+                            .reasons());
+        }
+
+        /** No request closes two brokers at once; the manual names that moment. */
+        void idle() {
+            if (twins.a.perm("spread") == twins.b.perm("spread")) {
+                twins.pass(4_000);
+            }
+        }
+
+        void assertWritable(int onOld, int onRing) {
+            assertEquals(
+                    List.of(onOld, onOld, onOld, 4),
+                    List.of(
+                            twins.a.perm("plain"),
+                            twins.b.perm("plain"),
+                            twins.a.perm("keyed"),
+                            twins.a.perm("archive")));
+            for (TopicConfig topic : twins.ring.topics.values()) {
+                if (!topic.topicName().equals(DEAD)) {
+                    assertEquals(topic.topicName().equals("archive") ? 4 : onRing, topic.perm(), topic::toString);
+                    assertFalse(topic.attributes().containsKey(TopicConfig.LATE_SENDS));
+                }
+            }
+        }
+
+        void assertAllArrived() {
+            twins.pass(4_000);
+            twins.producers.clear();
+            twins.pass(8_000);
+            assertEquals(0, producers.get("plain").failed);
+            for (TwinGroup group : twins.groups) {
+                List<String> sent = producers.get(group.topic).sent;
+                assertEquals(new TreeSet<>(sent), new TreeSet<>(group.consumed), group.name);
+                assertEquals(sent.size(), group.consumed.size(), group.name);
+                if (group.orderly) {
+                    assertEquals(TwinProducer.byKey(sent), TwinProducer.byKey(group.consumed), group.name);
+                }
+            }
+        }
+    }
+
+    private static void killEverywhere(Consumer<Shop> before, Consumer<Shop> step, Consumer<Shop> after) {
+        for (int requests = 0; ; requests++) {
+            Shop shop = new Shop();
+            before.accept(shop);
+            shop.twins.counted = request -> Boolean.getBoolean("ringmq.long") || WRITES.contains(request.code());
+            boolean killed = shop.twins.killAfter(requests, () -> step.accept(shop));
+            assertTrue(killed || requests > 3);
+            shop.idle();
+            assertDoesNotThrow(() -> after.accept(shop), "killed after request " + requests);
+            if (!killed) {
+                return;
+            }
+        }
+    }
+
+    @Test
+    void prepareIsRepeated() {
+        killEverywhere(shop -> {}, Shop::prepare, shop -> {
+            shop.prepare();
+            shop.assertWritable(6, 4);
+            TwinBroker ring = shop.twins.ring;
+            assertEquals(Set.of("archive", "keyed", "plain", "spread"), ring.topics.keySet());
+            assertEquals(Set.of("cache", "ledger", "shipping", "stock"), ring.groups.keySet());
+            assertEquals(Map.of(0, 0L, 1, 0L, 2, 0L), ring.offsets.get("plain@shipping"));
+            assertEquals(shop.twins.a.modes, ring.modes);
+            assertEquals(shop.twins.a.rights, ring.rights);
+            assertEquals(shop.twins.a.users.get("shop"), ring.users.get("shop"));
+            assertEquals(0, shop.twins.a.topicChanges + shop.twins.b.topicChanges);
+        });
+    }
+
+    @Test
+    void switchIsRepeated() {
+        killEverywhere(shop -> {}, shop -> shop.move(Direction.TO_RINGS), shop -> {
+            shop.move(Direction.TO_RINGS);
+            shop.assertWritable(4, 6);
+            shop.assertAllArrived();
+        });
+    }
+
+    @Test
+    void switchIsUndone() {
+        killEverywhere(shop -> {}, shop -> shop.move(Direction.TO_RINGS), shop -> {
+            boolean halfClosed = shop.twins.a.perm("spread") != shop.twins.b.perm("spread");
+            shop.move(Direction.BACK);
+            shop.assertWritable(6, 4);
+            if (!halfClosed) {
+                shop.assertAllArrived();
+            }
+        });
+    }
+
+    @Test
+    void backIsRepeated() {
+        killEverywhere(InterruptionTest::switched, shop -> shop.move(Direction.BACK), shop -> {
+            shop.move(Direction.BACK);
+            shop.assertWritable(6, 4);
+            shop.assertAllArrived();
+        });
+    }
+
+    @Test
+    void backIsUndone() {
+        killEverywhere(InterruptionTest::switched, shop -> shop.move(Direction.BACK), shop -> {
+            shop.move(Direction.TO_RINGS);
+            shop.assertWritable(4, 6);
+            shop.assertAllArrived();
+        });
+    }
+
+    @Test
+    void finishIsRepeated() {
+        killEverywhere(InterruptionTest::switched, Shop::finish, shop -> {
+            shop.finish();
+            List<WireMessage> copies = shop.twins.ring.queue(DEAD, 0);
+            assertEquals(
+                    List.of("a0", "a1", "a2", "b0"),
+                    copies.stream().map(copy -> TwinBroker.body(copy.body())).toList());
+            assertEquals(
+                    Map.of("RETRY_TOPIC", "plain", "MIGRATED_FROM", "broker-a:0:0"),
+                    MessageProperties.parse(copies.get(0).properties()));
+            shop.assertWritable(4, 6);
+        });
+    }
+
+    private static void switched(Shop shop) {
+        shop.move(Direction.TO_RINGS);
+        shop.twins.pass(4_000);
+    }
+}
