@@ -1,9 +1,11 @@
 package io.ringmq.bench.load.ringmq;
 
 import io.ringmq.bench.load.client.Endpoint;
+import io.ringmq.bench.load.client.KeyValues;
 import io.ringmq.bench.load.client.LoadClient;
 import io.ringmq.bench.load.client.MessageHandler;
 import io.ringmq.bench.load.client.Receiver;
+import io.ringmq.bench.load.client.SendFailedException;
 import io.ringmq.bench.load.client.Sender;
 import io.ringmq.bench.load.client.Tuning;
 import io.ringmq.client.TlsOptions;
@@ -14,6 +16,10 @@ import io.ringmq.client.consumer.PushConsumerBuilder;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.ProducerBuilder;
+import io.ringmq.client.route.ClientException;
+import io.ringmq.client.table.Table;
+import io.ringmq.client.table.Tables;
+import io.ringmq.client.table.TablesBuilder;
 import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,6 +79,38 @@ public final class RingMqClient implements LoadClient {
                 })
                 .start();
         return consumer::close;
+    }
+
+    @Override
+    public KeyValues openTable() {
+        TablesBuilder builder = Tables.builder().nameservers(endpoint.address()).timeout(SEND_TIMEOUT);
+        secure(builder::tls, builder::credentials);
+        Tables tables = builder.open();
+        Table table = tables.table(endpoint.topic());
+        return new KeyValues() {
+            @Override
+            public void put(String key, byte[] value) throws SendFailedException {
+                try {
+                    table.put(key, value);
+                } catch (ClientException e) {
+                    throw new SendFailedException(e);
+                }
+            }
+
+            @Override
+            public boolean get(String key) throws SendFailedException {
+                try {
+                    return table.get(key).isPresent();
+                } catch (ClientException e) {
+                    throw new SendFailedException(e);
+                }
+            }
+
+            @Override
+            public void close() {
+                tables.close();
+            }
+        };
     }
 
     private void secure(Consumer<TlsOptions> tls, Consumer<Credentials> credentials) {
