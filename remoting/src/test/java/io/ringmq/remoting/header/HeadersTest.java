@@ -101,12 +101,6 @@ class HeadersTest {
                 new Sample(new HandleDeadLettersHeader("g", true, 1), HandleDeadLettersHeader::parse),
                 new Sample(new HandleDeadLettersResponseHeader(1, 2), HandleDeadLettersResponseHeader::parse),
                 new Sample(new InspectDeadLettersHeader("g", 1), InspectDeadLettersHeader::parse),
-                new Sample(new TableHeaders.KeyHeader("t", "k"), TableHeaders.KeyHeader::parse),
-                new Sample(new TableHeaders.RangeHeader("t", "p", "a", 1, true), TableHeaders.RangeHeader::parse),
-                new Sample(new TableHeaders.ChangesHeader("t", 1, "p", 2, 3), TableHeaders.ChangesHeader::parse),
-                new Sample(new TableHeaders.ConflictHeader(true, 1, 2), TableHeaders.ConflictHeader::parse),
-                new Sample(new TableHeaders.ListHeader("a", 1), TableHeaders.ListHeader::parse),
-                new Sample(new TableHeaders.DescribeHeader("t"), TableHeaders.DescribeHeader::parse),
                 new Sample(new RecallMessageHeader("g", "t", "h"), RecallMessageHeader::parse),
                 new Sample(new ViewBrokerStatsHeader("TOPIC_PUT_NUMS", "t"), ViewBrokerStatsHeader::parse),
                 new Sample(new GetBrokerConsumeStatsHeader(true), GetBrokerConsumeStatsHeader::parse),
@@ -144,6 +138,16 @@ class HeadersTest {
                 new Sample(new SnapshotTakenHeader(1, 2, 3), SnapshotTakenHeader::parse));
     }
 
+    static List<Sample> tableSamples() {
+        return List.of(
+                new Sample(new TableHeaders.KeyHeader("t", "k"), TableHeaders.KeyHeader::parse),
+                new Sample(new TableHeaders.RangeHeader("t", "p", "a", 1, true), TableHeaders.RangeHeader::parse),
+                new Sample(new TableHeaders.ChangesHeader("t", 1, "p", 2, 3), TableHeaders.ChangesHeader::parse),
+                new Sample(new TableHeaders.ConflictHeader(true, 1, 2), TableHeaders.ConflictHeader::parse),
+                new Sample(new TableHeaders.ListHeader("a", 1), TableHeaders.ListHeader::parse),
+                new Sample(new TableHeaders.DescribeHeader("t"), TableHeaders.DescribeHeader::parse));
+    }
+
     static List<Sample> popSamples() {
         return List.of(
                 new Sample(
@@ -165,13 +169,13 @@ class HeadersTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"samples", "popSamples"})
+    @MethodSource({"samples", "popSamples", "tableSamples"})
     void headersSurviveTheirFields(Sample sample) {
         assertEquals(sample.header(), sample.parse().apply(Command.request(310, sample.header())));
     }
 
     @ParameterizedTest
-    @MethodSource({"samples", "popSamples"})
+    @MethodSource({"samples", "popSamples", "tableSamples"})
     void malformedFieldsAreInvalidParameters(Sample sample) {
         Map<String, String> fields = sample.header().toFields();
         for (String name : fields.keySet()) {
