@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
+import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.RequestShapes;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -154,7 +155,8 @@ final class Outbox {
         if (RequestShapes.isOfRebalance(reply.request().code())) {
             pace.rebalances();
         }
-        if (bodyBytes <= SMALL_BODY_BYTES) {
+        // The result of a step is smaller than its request, and a refusal in its place would deny what is committed.
+        if (bodyBytes <= SMALL_BODY_BYTES || reply.request().code() == RequestCode.COMMIT_STEP) {
             release(reply);
             return 0;
         }
