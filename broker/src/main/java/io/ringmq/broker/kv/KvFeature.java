@@ -57,7 +57,7 @@ public final class KvFeature implements Feature.Arrivals {
         this.rights = rights;
         this.relay = relay;
         this.runtime = runtime;
-        reads = new TableReads(view, rows, proposals.levels(), runtime.clock());
+        reads = new TableReads(relay.ringName(), view, rows, proposals.levels(), runtime.clock());
         changes = new ChangesHandler(proposals, new TableChanges(reads, view, stored), waiting, runtime);
     }
 

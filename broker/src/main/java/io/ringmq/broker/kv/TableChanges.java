@@ -73,7 +73,7 @@ final class TableChanges {
 
     private long endOf(String table, long tableId) throws GapException {
         var figures = tables.readable(table);
-        if (figures.tableId() != tableId) {
+        if (tables.idOf(figures.tableId()) != tableId) {
             throw new GapException("table '" + table + "' was deleted and created again");
         }
         return figures.endOffset();

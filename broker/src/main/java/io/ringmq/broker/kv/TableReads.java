@@ -33,17 +33,24 @@ final class TableReads {
 
     private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0);
 
+    private final long ringBits;
     private final RingView view;
     private final RowView rows;
     private final Levels levels;
     private final Clock clock;
 
     /** @param clock by which keys have expired */
-    TableReads(RingView view, RowView rows, Levels levels, Clock clock) {
+    TableReads(String ringName, RingView view, RowView rows, Levels levels, Clock clock) {
+        this.ringBits = (long) (ringName.hashCode() & Integer.MAX_VALUE) << Integer.SIZE;
         this.view = view;
         this.rows = rows;
         this.levels = levels;
         this.clock = clock;
+    }
+
+    /** What clients know a table by. Each ring numbers its own topics, and a table may be made again in another one. */
+    long idOf(int topicId) {
+        return ringBits | topicId;
     }
 
     Page get(String table, String key) {
@@ -51,7 +58,7 @@ final class TableReads {
         var unused = readable(table);
         RowPage page = rows.page(table, key, clock.millis());
         return new Page(
-                page.tableId(),
+                idOf(page.tableId()),
                 page.endOffset(),
                 false,
                 "",
@@ -66,7 +73,7 @@ final class TableReads {
         var unused = readable(table);
         RowPage page = rows.range(table, prefix, after.isEmpty() ? null : after, most, PAGE_BYTES, clock.millis());
         return new Page(
-                page.tableId(),
+                idOf(page.tableId()),
                 page.endOffset(),
                 page.more(),
                 page.more() ? Objects.requireNonNullElse(page.lastKey(), after) : "",
@@ -112,8 +119,8 @@ final class TableReads {
         return new TableList(false, tables);
     }
 
-    private static TableInfo info(String table, RowFigures figures) {
-        return new TableInfo(table, figures.tableId(), figures.endOffset(), figures.keys(), figures.bytes());
+    private TableInfo info(String table, RowFigures figures) {
+        return new TableInfo(table, idOf(figures.tableId()), figures.endOffset(), figures.keys(), figures.bytes());
     }
 
     /** The figures of a table whose permission lets it be read. */

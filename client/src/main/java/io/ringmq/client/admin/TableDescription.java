@@ -5,7 +5,7 @@ import io.ringmq.remoting.body.TableBodies.TableInfo;
 /**
  * The figures of a table.
  *
- * @param id differs if the table is deleted and created again in its ring; its versions then begin anew
+ * @param id differs if the table is deleted and created again; its versions then begin anew
  * @param revision the version of its latest change
  * @param keys that have a value
  * @param bytes that it takes of the ring's budget for tables

@@ -69,6 +69,7 @@ class TablesFaultIT {
                 assertEquals(
                         LongStream.rangeClosed(0, steps.get()).boxed().toList(),
                         events.stream().skip(1).map(WatchEvent::version).toList());
+                watchAcrossRings(cluster, tables);
             }
         }
     }
@@ -85,6 +86,23 @@ class TablesFaultIT {
             all.tables().create("outbox");
             all.tables().create("counts");
             assertTrue(all.tables().create("elsewhere", cluster.spec().ringName(1)));
+        }
+    }
+
+    private static void watchAcrossRings(LocalCluster cluster, Tables tables) {
+        Table table = tables.table("elsewhere");
+        table.put("old", "value");
+        try (Admin admin = Admin.builder()
+                        .nameservers(cluster.spec().namesrvAddress())
+                        .timeout(LONG)
+                        .build();
+                Watch watch = table.watch("")) {
+            assertEquals(3, watch.poll(LONG).size());
+            admin.tables().delete(table.name());
+            admin.tables().create(table.name(), cluster.spec().ringName(0));
+            assertEquals(WatchEvent.Kind.BEGIN, watch.poll(LONG).get(0).kind());
+            assertEquals("[ready at version 0]", watch.poll(LONG).toString());
+            assertEquals(1, table.put("new", "value"));
         }
     }
 
