@@ -91,6 +91,7 @@ class TableSimulationTest {
         private final List<List<ApplyResult>> results = new ArrayList<>();
         private final Map<Long, List<String>> expected = new HashMap<>();
         private final List<Proposal> underWay = new ArrayList<>();
+        private final List<Proposal> strays = new ArrayList<>();
         /** Applies each entry as it is appended, in a run of its own, and never fails. */
         private final TableReplica steady;
 
@@ -181,6 +182,7 @@ class TableSimulationTest {
             }
         }
 
+        /** Some proposals are lost, some come again soon, and some much later. */
         private void appendSome() {
             List<Proposal> entry = new ArrayList<>();
             for (int left = 1 + random.nextInt(3); left > 0 && !underWay.isEmpty(); left--) {
@@ -190,8 +192,11 @@ class TableSimulationTest {
                     entry.add(proposal);
                 }
                 if (fate > 7) {
-                    underWay.add(proposal);
+                    (random.nextBoolean() ? underWay : strays).add(proposal);
                 }
+            }
+            if (!strays.isEmpty() && random.nextInt(8) == 0) {
+                entry.add(strays.remove(random.nextInt(strays.size())));
             }
             append(entry);
         }
@@ -287,7 +292,8 @@ class TableSimulationTest {
             List<TableModel.Change> changes = new ArrayList<>();
             for (int key = random.nextInt(KEYS); key < KEYS; key += 1 + random.nextInt(KEYS)) {
                 String table = TOPICS.get(random.nextInt(2));
-                long version = random.nextBoolean() ? Step.Write.ANY : model.version(table, "k" + key, clock.millis());
+                long version = any(
+                        List.of(Step.Write.ANY, Step.Write.ABSENT, model.version(table, "k" + key, clock.millis())));
                 conditions.add(new StepCommand.Condition(table, Step.Write.ANY_TABLE, "k" + key, version));
                 if (random.nextInt(5) > 0) {
                     changes.add(change(table, 0, "k" + key));
