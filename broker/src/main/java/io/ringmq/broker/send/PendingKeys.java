@@ -36,7 +36,12 @@ final class PendingKeys {
         for (int i = 0; i < messages.size(); i++) {
             keys += Math.min(messages.get(i).keys(), IndexedProperties.MAX_KEYS);
         }
-        if (keys > (long) FREE_KEYS * messages.size()) {
+        price(call, keys, messages.size(), records);
+    }
+
+    /** The same for so many keys of so many messages. */
+    void price(Call call, long keys, int messages, List<ProposedRecord> records) {
+        if (keys > (long) FREE_KEYS * messages) {
             int last = records.size() - 1;
             long bytes = keys * budget.limitBytes() / MAX_KEYS;
             records.set(last, budget.price(Budget.payer(call), "", bytes).on(records.get(last)));

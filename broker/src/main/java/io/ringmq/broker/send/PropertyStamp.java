@@ -77,7 +77,7 @@ final class PropertyStamp {
         return new Stamped(out.append(stamp).toString(), uniqueId, plain, keys, leavesRoom);
     }
 
-    private static int words(String properties, int from, int to) {
+    static int words(String properties, int from, int to) {
         int words = 0;
         for (int at = from; at < to; at++) {
             words += properties.charAt(at) != ' ' && (at == from || properties.charAt(at - 1) == ' ') ? 1 : 0;

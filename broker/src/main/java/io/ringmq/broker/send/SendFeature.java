@@ -22,6 +22,7 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.store.record.ProposedRecord;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -34,6 +35,7 @@ public final class SendFeature implements Feature {
     private final Proposals proposals;
     private final Supplier<SendLimits> limits;
     private final Sends sends;
+    private final PendingKeys keys;
     private final UnaryOperator<RequestHandler> noticing;
     private final SendBacks backs;
     private final DeadLetterWire deadLetters;
@@ -71,11 +73,12 @@ public final class SendFeature implements Feature {
         this.limits = () -> limits.changedBy(view.changedSettings()).within(view.featureLevel(), segmentBytes);
         IncomingMessages incoming = new IncomingMessages(
                 identity.clusterName(), this.limits, runtime.uniqueIds(), runtime.clock(), rights, proposals.budgets());
+        keys = new PendingKeys(proposals.budgets());
         sends = new Sends(
                 proposals,
                 new SendRouting(topics, locks, runtime.random()),
                 incoming,
-                new SendRecords(later, half, repeated, memory, new PendingKeys(proposals.budgets()), rows),
+                new SendRecords(later, half, repeated, memory, keys, rows),
                 new SendResults(identity.ringName(), later.records().storeHost(), repeated, traffic));
         backs = new SendBacks(proposals, topics, stored, later, runtime.random(), rights);
         deadLetters = new DeadLetterWire(new DeadLetters(proposals, view, topics, stored, later.records()), view);
@@ -99,6 +102,15 @@ public final class SendFeature implements Feature {
      */
     public PreparedMessage prepare(Call call, Send send) {
         return sends.prepare(call, send);
+    }
+
+    /** Puts on the last record what it costs to index these keys of messages, each of whose words is found by itself. */
+    public void priceKeys(Call call, List<String> messageKeys, List<ProposedRecord> records) {
+        long words = 0;
+        for (String key : messageKeys) {
+            words += PropertyStamp.words(key, 0, key.length());
+        }
+        keys.price(call, words, messageKeys.size(), records);
     }
 
     /** A message sent back, on any node. Reads the log, so it belongs on a worker. */

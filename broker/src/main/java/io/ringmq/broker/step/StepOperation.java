@@ -63,11 +63,14 @@ public final class StepOperation implements Operation<Step, StepResult> {
         List<Integer> tableIds = checks.check(step);
         List<ProposedRecord> records =
                 new ArrayList<>(1 + step.writes().size() + step.messages().size());
+        List<String> keys = new ArrayList<>(step.writes().size());
         for (Step.Write write : step.writes()) {
             if (write.changes()) {
                 records.add(record(call, write, step.bornHost()));
+                keys.add(write.key());
             }
         }
+        sends.priceKeys(call, keys, records);
         List<PreparedMessage> messages = new ArrayList<>(step.messages().size());
         for (Send send : step.messages()) {
             proposals.requireRoom();

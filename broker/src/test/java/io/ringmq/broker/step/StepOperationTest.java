@@ -206,6 +206,19 @@ class StepOperationTest {
     }
 
     @Test
+    void theWordsOfKeysArePricedAsThoseOfSends() {
+        Step wordy = step(IntStream.range(0, Step.MAX_PARTS)
+                .mapToObj(i -> put("a", i + " w".repeat(500), "v"))
+                .toArray(Step.Write[]::new));
+        whileUnderWay(wordy, 4, () -> assertRefused(Reason.OVER_BUDGET, "pending keys", wordy));
+    }
+
+    private void whileUnderWay(Step step, int times, Runnable check) {
+        ring.beforeNextProposal(times == 1 ? check : () -> whileUnderWay(step, times - 1, check));
+        run(ring, step).result();
+    }
+
+    @Test
     void aRingOfAnEarlierLevelTakesNoStep() {
         try (TestRing old = TestRing.upgraded(null)) {
             assertTrue(run(old, step(put("a", "k", "v")))
