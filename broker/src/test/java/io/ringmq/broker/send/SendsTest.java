@@ -7,7 +7,12 @@ import io.ringmq.broker.feature.Refusal.Reason;
 import io.ringmq.broker.feature.TestCall;
 import io.ringmq.broker.feature.Told;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,22 @@ class SendsTest {
         assertEquals(
                 List.of("one", "two", "three"),
                 ring.messages("T").stream().map(TestRing::text).toList());
+    }
+
+    @Test
+    void aReadOnlyTopicStoresSendsOnlyWithLateSends() {
+        makeReadOnly("+late.sends=true");
+        assertEquals(0, send(TestSends.of("T", 0, "late")).result().queueOffset());
+        makeReadOnly("-late.sends");
+        send(TestSends.of("T", 0, "too late")).refusal(Reason.FORBIDDEN);
+    }
+
+    private void makeReadOnly(String attributes) {
+        ring.handle(Command.request(
+                        RequestCode.UPDATE_AND_CREATE_TOPIC,
+                        new CreateTopicHeader(
+                                "T", "TBW102", 1, 1, Permissions.READ, "SINGLE_TAG", 0, false, attributes)))
+                .answer(ResponseCode.SUCCESS);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ringmq.cli.session.CommandException;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicType;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ final class TopicFlags {
     /** Brokers store any attribute, so a typing error would look like success. */
     void noteUnknownAttributes(Output output) {
         attributes.forEach((name, value) -> {
-            if (!value.isEmpty() && !KNOWN_ATTRIBUTES.contains(name)) {
+            if (!value.isEmpty() && !KNOWN_ATTRIBUTES.contains(name) && !name.equals(TopicConfig.LATE_SENDS)) {
                 output.note("The attribute '" + name + "' has no effect: brokers act only on "
                         + String.join(" and ", KNOWN_ATTRIBUTES) + ". '--attribute " + name + "=' removes it.");
             }

@@ -86,7 +86,8 @@ public final class MigrateCommand {
             @Option(names = "--wait", paramLabel = "TIME", defaultValue = "0s", description = WAIT) Duration wait,
             @Option(names = "--route-interval", paramLabel = "TIME", defaultValue = "30s", description = ROUTE_INTERVAL)
                     Duration routeInterval,
-            @Option(names = "--force", description = "go on although something can not be counted") boolean force,
+            @Option(names = "--force", description = "go on although something can not be counted, or a user copied")
+                    boolean force,
             @Mixin SiteOptions options)
             throws IOException {
         Status.Finished finished = options.run(

@@ -7,15 +7,16 @@ import io.ringmq.cli.session.Cluster;
 import io.ringmq.cli.session.CommandException;
 import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Progress;
-import io.ringmq.client.call.ClientBootstrap;
-import io.ringmq.client.call.ClientNetwork;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.message.MalformedMessageException;
 import io.ringmq.remoting.protocol.RemotingException;
-import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.tls.TlsException;
+import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.RemotingClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,34 +85,31 @@ final class SiteOptions {
         Credentials oldUser = credentials == null ? null : Credentials.read(credentials);
         Cluster ours = session.cluster();
         long timeoutMs = ours.timeout().toMillis();
-        try (ClientNetwork toRings = connect(ours);
-                ClientNetwork toOld = connect(new Cluster(ours.nameservers(), ours.tls(), oldUser, ours.timeout()));
+        try (EventLoops loops = new EventLoops("migrate", 1);
+                RemotingClient toRings = Cluster.connect(session.settings(), ours.credentials(), loops);
+                RemotingClient toOld = Cluster.connect(session.settings(), oldUser, loops);
                 Progress progress = session.output().progress()) {
             return work.run(
                     new Site(
-                            toRings.nameservers(),
+                            session.settings().nameserverList(),
                             (address, request) -> toOld.invoke(address, request, timeoutMs),
                             (address, request) -> toRings.invoke(address, request, timeoutMs),
                             cluster,
                             Set.copyOf(rings),
-                            new TimerTime(session.clock().millis(), System.nanoTime(), toRings.timer()),
+                            new TimerTime(session.clock(), loops.group()),
                             progress::update),
                     choices);
+        } catch (TlsException e) {
+            throw new CommandException(String.valueOf(e.getMessage()), e);
         } catch (RemotingException | MalformedBodyException | MalformedMessageException e) {
             throw new CommandException("a broker's answer can not be read: " + e.getMessage(), e);
         }
     }
 
-    private static ClientNetwork connect(Cluster cluster) {
-        ClientBootstrap client = new ClientBootstrap();
-        cluster.configure(client::nameservers, client::tls, user -> client.credentials(() -> user));
-        return client.networkOfAnyGroup("migrate", HandlerTable.builder().build());
-    }
-
-    private record TimerTime(long startMs, long startNanos, ScheduledExecutorService timer) implements Time {
+    private record TimerTime(Clock clock, ScheduledExecutorService timer) implements Time {
         @Override
         public long nowMs() {
-            return startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            return clock.millis();
         }
 
         @Override

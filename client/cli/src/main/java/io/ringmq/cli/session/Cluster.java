@@ -2,12 +2,21 @@ package io.ringmq.cli.session;
 
 import io.ringmq.client.TlsOptions;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.tls.TlsFiles;
+import io.ringmq.remoting.transport.ClientOptions;
+import io.ringmq.remoting.transport.ClientTls;
+import io.ringmq.remoting.transport.ConnectionListener;
+import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RemotingClient;
 import io.ringmq.server.profile.ConnectionSettings;
 import io.ringmq.server.profile.ProfileKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +44,25 @@ public record Cluster(
         if (credentials != null) {
             toCredentials.accept(credentials);
         }
+    }
+
+    /**
+     * A client for single requests, beside the SDK.
+     *
+     * @throws TlsException if a certificate or a key can not be used
+     */
+    public static RemotingClient connect(ConnectionSettings settings, @Nullable Credentials user, EventLoops loops) {
+        ClientTls tls = settings.speaksTls()
+                ? new ClientTls(
+                        TlsFiles.read(
+                                settings.file(ProfileKey.TLS_CERTIFICATE),
+                                settings.file(ProfileKey.TLS_KEY),
+                                settings.file(ProfileKey.TLS_TRUSTED)),
+                        true)
+                : null;
+        UnaryOperator<Command> signer = user == null ? UnaryOperator.identity() : user::sign;
+        return new RemotingClient(
+                ClientOptions.defaults(), HandlerTable.EMPTY, loops, ConnectionListener.NONE, tls, signer);
     }
 
     private static @Nullable TlsOptions tls(ConnectionSettings settings) {

@@ -9,21 +9,14 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.tls.TlsException;
-import io.ringmq.remoting.tls.TlsFiles;
-import io.ringmq.remoting.transport.ClientOptions;
-import io.ringmq.remoting.transport.ClientTls;
-import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.EventLoops;
-import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RemotingClient;
 import io.ringmq.server.profile.ConnectionSettings;
-import io.ringmq.server.profile.ProfileKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The SDK waits for a topic that may be on its way. A person who has mistyped its name wants to hear that at once. */
@@ -41,31 +34,13 @@ final class TopicProbe {
 
     /** True if no nameserver that answers knows any of the topics, although every ring has a leader. Any doubt is left to the SDK. */
     static boolean areMissing(ConnectionSettings settings, @Nullable Credentials user, List<String> topics) {
-        UnaryOperator<Command> signer = user == null ? UnaryOperator.identity() : user::sign;
         try (EventLoops loops = new EventLoops("probe", 1);
-                RemotingClient client = new RemotingClient(
-                        ClientOptions.defaults(),
-                        HandlerTable.EMPTY,
-                        loops,
-                        ConnectionListener.NONE,
-                        tls(settings),
-                        signer)) {
+                RemotingClient client = Cluster.connect(settings, user, loops)) {
             TopicProbe probe = new TopicProbe(client, settings.nameserverList());
             return topics.stream().allMatch(probe::isUnknown) && probe.areRingsLed();
         } catch (TlsException | IllegalArgumentException e) {
             return false; // the SDK says what is wrong with a file or an address
         }
-    }
-
-    private static @Nullable ClientTls tls(ConnectionSettings settings) {
-        return settings.speaksTls()
-                ? new ClientTls(
-                        TlsFiles.read(
-                                settings.file(ProfileKey.TLS_CERTIFICATE),
-                                settings.file(ProfileKey.TLS_KEY),
-                                settings.file(ProfileKey.TLS_TRUSTED)),
-                        true)
-                : null;
     }
 
     private boolean isUnknown(String topic) {

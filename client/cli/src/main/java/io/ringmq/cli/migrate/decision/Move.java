@@ -65,8 +65,11 @@ public final class Move {
      * while it is closed, would see the first of several brokers alone, and would give the keys other queues at their next poll.
      */
     public List<String> targets() {
-        List<String> all = List.copyOf(
-                direction == Direction.BACK ? topic.origins() : topic.rings().keySet());
+        List<String> all = direction == Direction.BACK
+                ? topic.origins().stream()
+                        .filter(broker -> topic.old().containsKey(broker))
+                        .toList()
+                : List.copyOf(topic.rings().keySet());
         if (!ordered || all.isEmpty()) {
             return all;
         }
@@ -81,6 +84,12 @@ public final class Move {
         }
         if (!sourceWriters.isEmpty()) {
             return ordered ? closeOrdered(seen) : handOver(seen);
+        }
+        if (direction == Direction.TO_RINGS
+                && !inventory.choices().force()
+                && !topic.old().keySet().containsAll(topic.origins())) {
+            // The broker may come back writable, or with a backlog.
+            return new Wait(missingOrigin());
         }
         if (topic.state() == State.CLOSED) {
             return ordered ? openOrdered(seen) : open();
@@ -102,11 +111,13 @@ public final class Move {
                             + topic.name() + "'"
                     : null;
         }
-        if (!topic.old().keySet().containsAll(targets())) {
-            return "it came from " + String.join(", ", topic.origins()) + ", and not all of them run and have it";
+        if (!inventory.choices().force() && !topic.old().keySet().containsAll(topic.origins())) {
+            return missingOrigin();
         }
-        return topic.origins().isEmpty() && targetWriters.isEmpty() && !sourceWriters.isEmpty()
-                ? "the old brokers took none of its messages before the move; open it there yourself"
+        return targets().isEmpty()
+                        && targetWriters.isEmpty()
+                        && !(sourceWriters.isEmpty() && topic.origins().isEmpty())
+                ? "no old broker that runs took its messages before the move; open it there yourself"
                 : null;
     }
 
@@ -323,6 +334,10 @@ public final class Move {
             }
         }
         return null;
+    }
+
+    private String missingOrigin() {
+        return "it came from " + String.join(", ", topic.origins()) + ", and not all of them run and have it";
     }
 
     private static String stillRouted(String nameserver, Collection<String> brokers) {

@@ -31,7 +31,7 @@ record Brokers(List<Server> nameservers, List<Broker> old, List<Broker> rings, L
     private static final int RING_WINDOW = 512;
     private static final long MASTER = 0;
 
-    static Brokers find(Site site) {
+    static Brokers find(Site site, List<Broker> known) {
         BrokerKinds kinds = new BrokerKinds(site.toRings()::invoke);
         Map<Server, CompletableFuture<Listing>> asked = new LinkedHashMap<>();
         for (String address : site.nameservers()) {
@@ -49,6 +49,13 @@ record Brokers(List<Server> nameservers, List<Broker> old, List<Broker> rings, L
         });
         if (listings.isEmpty()) {
             throw new UnavailableException(findings.get(0).text(), null);
+        }
+        for (Broker broker : known) {
+            if (listings.values().stream()
+                    .noneMatch(listing ->
+                            (broker.isRing() ? listing.rings() : listing.foreign()).containsKey(broker.name()))) {
+                throw new UnavailableException(broker.master().label() + " is away", null);
+            }
         }
         List<Broker> rings = rings(site, merged(listings.values(), Listing::rings));
         listings.forEach((nameserver, listing) -> rings.stream()

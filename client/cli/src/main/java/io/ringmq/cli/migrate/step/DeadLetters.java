@@ -92,12 +92,12 @@ final class DeadLetters {
     /** @param copied is called for each */
     void copy(Runnable copied) {
         List<Catalog> rings = survey.inventory().rings();
+        Set<String> prepared = survey.inventory().groups().keySet();
         for (Rest rest : rests) {
             Catalog catalog = rings.get(Math.floorMod(rest.group().hashCode(), rings.size()));
             Server ring = survey.brokers().named(catalog.name()).master();
             try {
-                if (!catalog.groups().containsKey(rest.group())
-                        && !survey.inventory().groups().containsKey(rest.group())) {
+                if (!catalog.groups().containsKey(rest.group()) && !prepared.contains(rest.group())) {
                     ring.ask(Broker.putGroups(List.of(SubscriptionGroupBody.defaults(rest.group()))));
                 }
                 makeReadable(rest);

@@ -57,9 +57,14 @@ public final class Prepare {
             Users.write(ring, missing);
             count("users", missing.users().size());
         }
-        boolean stopped = Finding.anyBlocks(findings) && !choices.force();
+        if (choices.force()) {
+            findings.replaceAll(finding -> Finding.warning(finding.subject(), finding.text()));
+        }
+        // The first topic sends clients to a ring. Once they are there, holding back the others protects nobody.
+        boolean stopped = Finding.anyBlocks(findings)
+                && survey.inventory().topics().stream()
+                        .allMatch(topic -> topic.rings().isEmpty());
         if (!stopped) {
-            findings.removeIf(finding -> finding.level() == Finding.Level.BLOCKER);
             copy(survey);
         }
         findings.addAll(Findings.of(survey.inventory()));

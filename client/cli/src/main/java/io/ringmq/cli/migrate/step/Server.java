@@ -1,13 +1,11 @@
 package io.ringmq.cli.migrate.step;
 
 import io.ringmq.cli.session.CommandException;
-import io.ringmq.client.internal.Failures;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -28,6 +27,8 @@ import java.util.stream.IntStream;
 record Server(String label, String address, Network network, String credentialsOption, int window) {
     private static final Set<Integer> PASSING =
             Set.of(ResponseCode.SYSTEM_ERROR, ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE);
+
+    private record Sent<K>(K item, Command request, CompletableFuture<Command> answer) {}
 
     CompletableFuture<Command> send(Command request) {
         return network.invoke(address, request);
@@ -44,7 +45,7 @@ record Server(String label, String address, Network network, String credentialsO
         each(
                 items,
                 request,
-                (item, answer) -> answered.accept(item, check(request.apply(item), await(answer), accepted)));
+                sent -> answered.accept(sent.item(), check(sent.request(), await(sent.answer()), accepted)));
     }
 
     /** As {@link #askEach}, for requests that may fail: only successes are passed on. */
@@ -52,22 +53,21 @@ record Server(String label, String address, Network network, String credentialsO
         each(
                 items,
                 request,
-                (item, pending) -> await(pending.handle((answer, failure) -> Optional.ofNullable(answer)))
+                sent -> await(sent.answer().handle((answer, failure) -> Optional.ofNullable(answer)))
                         .filter(answer -> answer.code() == ResponseCode.SUCCESS)
-                        .ifPresent(answer -> answered.accept(item, answer)));
+                        .ifPresent(answer -> answered.accept(sent.item(), answer)));
     }
 
-    private <K> void each(
-            Iterable<K> items, Function<K, Command> request, BiConsumer<K, CompletableFuture<Command>> taker) {
-        Deque<Map.Entry<K, CompletableFuture<Command>>> pending = new ArrayDeque<>();
+    private <K> void each(Iterable<K> items, Function<K, Command> request, Consumer<Sent<K>> taker) {
+        Deque<Sent<K>> pending = new ArrayDeque<>();
         Iterator<K> rest = items.iterator();
         while (rest.hasNext() || !pending.isEmpty()) {
             while (rest.hasNext() && pending.size() < window) {
                 K item = rest.next();
-                pending.add(Map.entry(item, send(request.apply(item))));
+                Command command = request.apply(item);
+                pending.add(new Sent<>(item, command, send(command)));
             }
-            Map.Entry<K, CompletableFuture<Command>> oldest = pending.remove();
-            taker.accept(oldest.getKey(), oldest.getValue());
+            taker.accept(pending.remove());
         }
     }
 
@@ -79,7 +79,9 @@ record Server(String label, String address, Network network, String credentialsO
             throw new CommandException("interrupted", e);
         } catch (ExecutionException e) {
             throw new UnavailableException(
-                    Failures.withReason(label + " at " + address + " does not answer", e.getCause()), e);
+                    label + " at " + address + " does not answer: "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
         }
     }
 

@@ -34,12 +34,16 @@ public record Site(
         return new Site(nameservers, toOld, toRings, oldCluster, ringNames, time, line -> {});
     }
 
-    /** Does some work on the brokers that the nameservers name, and begins again while one of them is away or changes its master. */
-    <T> T patiently(long patienceMs, Function<Brokers, T> work) {
+    /**
+     * Does some work on the brokers that the nameservers name, and begins again while one of them is away or changes its master.
+     *
+     * @param known brokers of an earlier reading, which count as away if the nameservers have dropped them
+     */
+    <T> T patiently(long patienceMs, List<Broker> known, Function<Brokers, T> work) {
         long failingSinceMs = Long.MAX_VALUE;
         while (true) {
             try {
-                return work.apply(Brokers.find(this));
+                return work.apply(Brokers.find(this, known));
             } catch (UnavailableException e) {
                 failingSinceMs = Math.min(failingSinceMs, time.nowMs());
                 if (time.nowMs() - failingSinceMs >= patienceMs) {
@@ -52,6 +56,6 @@ public record Site(
     }
 
     <T> T patiently(Function<Brokers, T> work) {
-        return patiently(PATIENCE_MS, work);
+        return patiently(PATIENCE_MS, List.of(), work);
     }
 }

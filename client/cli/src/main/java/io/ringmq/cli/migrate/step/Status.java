@@ -90,7 +90,7 @@ public final class Status {
         return site.patiently(brokers -> {
             Survey survey = new Survey(site, brokers.requireRing(), choices);
             Prepare.Result prepared = new Prepare(site, choices).run(survey);
-            if (prepared.stopped()) {
+            if (Finding.anyBlocks(prepared.findings())) {
                 return new Finished(left, Finding.blockers(prepared.findings()), 0);
             }
             new DeadLetters(survey).copy(() -> {

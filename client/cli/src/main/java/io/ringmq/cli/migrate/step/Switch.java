@@ -84,10 +84,9 @@ public final class Switch {
 
     /** Moves some topics, or all if none is named. */
     public List<Outcome> run(List<String> topics) {
-        site.patiently(brokers -> begin(new Survey(site, brokers.requireRing(), choices), topics));
+        List<Broker> known = site.patiently(brokers -> begin(new Survey(site, brokers.requireRing(), choices), topics));
         while (!pending.isEmpty()) {
-            boolean changed =
-                    site.patiently(Math.max(Site.PATIENCE_MS, waitMs), brokers -> round(brokers.requireRing()));
+            boolean changed = site.patiently(Math.max(Site.PATIENCE_MS, waitMs), known, this::round);
             if (!changed && !pending.isEmpty()) {
                 site.time().pass(Site.POLL_MS);
             }
@@ -95,7 +94,7 @@ public final class Switch {
         return List.copyOf(outcomes.values());
     }
 
-    private boolean begin(Survey survey, List<String> topics) {
+    private List<Broker> begin(Survey survey, List<String> topics) {
         Inventory inventory = survey.inventory();
         Stream.of(topics, choices.ordered(), choices.unordered())
                 .forEach(named -> Prepare.requireKnown(inventory, named));
@@ -117,7 +116,7 @@ public final class Switch {
                 pending.put(topic.name(), new Watch());
             }
         }
-        return true;
+        return survey.brokers().all();
     }
 
     /** Whether it changed something. */

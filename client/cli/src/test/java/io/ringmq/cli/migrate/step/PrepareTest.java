@@ -8,6 +8,8 @@ import io.ringmq.cli.migrate.decision.Choices;
 import io.ringmq.cli.migrate.decision.Direction;
 import io.ringmq.cli.migrate.decision.Finding;
 import io.ringmq.cli.migrate.decision.Leftover.Kind;
+import io.ringmq.cli.migrate.decision.State;
+import io.ringmq.cli.migrate.step.Switch.Outcome;
 import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -97,6 +99,19 @@ class PrepareTest {
         assertEquals(Map.of(), twins.ring.topics);
         twins.ring.users.put("shop", new UserBody("shop", "sealed", "Normal", "enable"));
         assertFalse(prepare().stopped());
+    }
+
+    @Test
+    void aForcedPreparationNeedsNoForcedSwitch() {
+        twins.a.topic("t", 1, 6, "message.type", "FIFO");
+        twins.ring.users.put("root", new UserBody("root", "sealed", "Super", "enable"));
+        assertTrue(prepare().stopped());
+        assertFalse(Finding.anyBlocks(new Prepare(twins.site, new Choices(Set.of(), Set.of(), Set.of(), Set.of(), true))
+                .run()
+                .findings()));
+        assertEquals(
+                List.of(new Outcome("t", State.SWITCHED, true, true, null)),
+                twins.move(Direction.TO_RINGS, Choices.NONE));
     }
 
     @Test

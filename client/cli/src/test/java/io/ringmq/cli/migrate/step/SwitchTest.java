@@ -159,6 +159,20 @@ class SwitchTest {
     }
 
     @Test
+    void anOrderedTopicDoesNotOpenWhileABrokerWithItsBacklogIsGone() {
+        List.of(twins.a, twins.b).forEach(broker -> broker.topic("t", 2, 6));
+        twins.everySecond = () -> twins.brokers.remove(twins.b);
+        assertTrue(assertThrows(CommandException.class, () -> move(Direction.TO_RINGS, ordered("t")))
+                .getMessage()
+                .startsWith("broker broker-b is away"));
+        assertTrue(move(Direction.TO_RINGS, Choices.NONE).remark().contains("not all of them run"));
+        assertEquals(List.of(4, 4), List.of(twins.a.perm("t"), twins.ring.perm("t")));
+        assertTrue(move(Direction.BACK, new Choices(Set.of(), Set.of(), Set.of(), Set.of(), true))
+                .arrived());
+        assertEquals(6, twins.a.perm("t"));
+    }
+
+    @Test
     void aBrokerThatStaysAwayEndsTheStep() {
         twins.a.topic("t", 2, 6).hasMaster = false;
         CommandException failure = assertThrows(CommandException.class, () -> move(Direction.TO_RINGS, Choices.NONE));
