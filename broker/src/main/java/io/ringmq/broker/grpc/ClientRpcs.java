@@ -15,9 +15,6 @@ import java.util.List;
 
 /** The RPCs by which a client comes, stays and goes: Telemetry, Heartbeat and NotifyClientTermination. Thread-safe. */
 final class ClientRpcs {
-    /** Room for the stack traces of some hundred threads. */
-    private static final int MAX_TELEMETRY_BYTES = 1 << 20;
-
     private final Clients clients;
     private final Presence presence;
     private final GrpcRuntime runtime;
@@ -42,7 +39,7 @@ final class ClientRpcs {
         rpcs.add(new Method(
                 MessagingServiceGrpc.getTelemetryMethod(),
                 TelemetryCommand.getDefaultInstance(),
-                MAX_TELEMETRY_BYTES,
+                TelemetryStream.MAX_COMMAND_BYTES,
                 exchange -> new TelemetryStream(exchange, clients, presence, settings, runtime)));
     }
 

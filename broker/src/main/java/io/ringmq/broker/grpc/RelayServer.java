@@ -17,10 +17,14 @@ import io.ringmq.remoting.transport.Responder;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Runs the tasks that other nodes pass on for their clients, as if those were connected here. Thread-safe. */
 final class RelayServer implements ServedRings.Relayed {
+    /** Of what a long poll is parsed to: 64 endpoints and the longest filter. */
+    private static final int MAX_WAITING_BYTES = 96 << 10;
+
     private final Rpcs rpcs;
     private final Clients clients;
     private final RelayClient outgoing;
@@ -64,12 +68,13 @@ final class RelayServer implements ServedRings.Relayed {
         try {
             GrpcClient client = clients.relayed(node, key, () -> RelayWire.identity(request));
             client.takesCommandsBy((command, timeoutMs) -> send(node, key, command, timeoutMs));
+            Relayed carrier = new Relayed(responder, new AtomicInteger());
             GrpcCall call = new GrpcCall(
                     client,
                     RelayWire.signature(request),
                     GrpcCall.deadline(RelayWire.remainingMs(request), runtime.nowMs()),
-                    new Relayed(responder));
-            task.rings().runHere(call, ring, task, task.parser().apply(request.body()), outcome);
+                    carrier);
+            task.rings().runHere(call, ring, task, task.parser().parse(request.body(), carrier::holds), outcome);
         } catch (CodedException e) {
             outcome.failed(e);
         }
@@ -90,7 +95,7 @@ final class RelayServer implements ServedRings.Relayed {
                     if (answer.code() != ResponseCode.SUCCESS) {
                         throw new ConnectionClosedException(String.valueOf(answer.remark()));
                     }
-                    return Rpcs.parse(TelemetryCommand.getDefaultInstance(), answer.body());
+                    return TelemetryStream.COMMANDS.parse(answer.body(), bytes -> true);
                 });
     }
 
@@ -104,8 +109,13 @@ final class RelayServer implements ServedRings.Relayed {
         clients.disconnected(connection);
     }
 
-    /** The request of the other node holds the memory of the call. */
-    private record Relayed(Responder responder) implements Carrier {
+    /** The request of the other node holds the memory of the call. What it is parsed to counts as a part of its answer. */
+    private record Relayed(Responder responder, AtomicInteger parsedBytes) implements Carrier {
+        boolean holds(int bytes) {
+            parsedBytes.set(bytes);
+            return reserve(0);
+        }
+
         @Override
         public void afterPass(Runnable task) {
             responder.connection().afterPass(task);
@@ -113,12 +123,12 @@ final class RelayServer implements ServedRings.Relayed {
 
         @Override
         public boolean reserve(int answerBytes) {
-            return responder.reserve(answerBytes);
+            return responder.reserve(parsedBytes.get() + answerBytes);
         }
 
         @Override
         public void awaitRoom(int answerBytes, Consumer<Boolean> then) {
-            responder.awaitRoom(answerBytes, then);
+            responder.awaitRoom(parsedBytes.get() + answerBytes, then);
         }
 
         @Override
@@ -128,7 +138,8 @@ final class RelayServer implements ServedRings.Relayed {
 
         @Override
         public boolean mayWait() {
-            return responder.mayWait();
+            // Waiting gives up the room for the answer, and no real long poll has so many fields.
+            return parsedBytes.get() <= MAX_WAITING_BYTES && responder.mayWait();
         }
 
         @Override

@@ -3,7 +3,6 @@ package io.ringmq.broker.grpc;
 import com.google.protobuf.MessageLite;
 import io.ringmq.broker.feature.Outcome;
 import io.ringmq.server.access.Right;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 
@@ -13,14 +12,14 @@ import java.util.function.Function;
  *
  * @param name in the audit log and between nodes
  * @param label the name as metrics spell it
- * @param parser of the requests of other nodes; checks their size, and throws a {@link CodedException}
+ * @param parser of the requests of other nodes
  * @param answer any message of the type of its answers
  * @param rights all that a normal user needs for a request
  */
 record RingTask<Q extends MessageLite, A extends MessageLite>(
         String name,
         String label,
-        Function<ByteBuffer, Q> parser,
+        RequestParser<Q> parser,
         A answer,
         Function<Q, List<Right>> rights,
         Handler<RingCall, Q, A> handler,

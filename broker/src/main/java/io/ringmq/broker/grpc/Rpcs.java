@@ -54,14 +54,14 @@ final class Rpcs {
     /** Serves an RPC on the node that it comes to. Nothing has authenticated the call: only the tasks that it runs do. */
     <Q extends Message, A extends Message> void onNode(MethodDescriptor<Q, A> method, Handler<GrpcCall, Q, A> handler) {
         Q prototype = prototype(method.getRequestMarshaller());
-        onNode(method, MAX_REQUEST_BYTES, bytes -> parse(prototype, bytes), handler);
+        onNode(method, MAX_REQUEST_BYTES, RequestParser.of(prototype, MAX_REQUEST_BYTES), handler);
     }
 
     /** The same for requests with a bound and a parser of their own. */
     <Q extends Message, A extends Message> void onNode(
             MethodDescriptor<Q, A> method,
             int maxRequestBytes,
-            Function<ByteBuffer, Q> parser,
+            RequestParser<Q> parser,
             Handler<GrpcCall, Q, A> handler) {
         A answer = prototype(method.getResponseMarshaller());
         methods.add(new Method(method, answer, maxRequestBytes, exchange -> new Method.Listener() {
@@ -72,7 +72,7 @@ final class Rpcs {
                 try {
                     handler.run(
                             GrpcCall.of(exchange, clients, runtime.nowMs()),
-                            parser.apply(ByteBuffer.wrap(request)),
+                            parser.parse(ByteBuffer.wrap(request), exchange::holds),
                             outcome);
                 } catch (RuntimeException e) {
                     outcome.failed(e);
@@ -103,23 +103,15 @@ final class Rpcs {
     }
 
     /** Makes a {@link RingTask}, whose request and answers have the types of these messages. */
-    <Q extends MessageLite, A extends MessageLite> RingTask<Q, A> task(
+    <Q extends Message, A extends MessageLite> RingTask<Q, A> task(
             String name, Q request, A answer, Function<Q, List<Right>> rights, Handler<RingCall, Q, A> handler) {
-        return taskParsedBy(name, bytes -> parse(request, small(bytes)), answer, rights, handler);
-    }
-
-    /** As the port does for its calls: without access control anybody may claim to be a node. */
-    private static ByteBuffer small(ByteBuffer request) {
-        if (request.remaining() > MAX_REQUEST_BYTES) {
-            throw new CodedException(Code.PAYLOAD_TOO_LARGE, "this request exceeds " + MAX_REQUEST_BYTES + " bytes");
-        }
-        return request;
+        return taskParsedBy(name, RequestParser.of(request, MAX_REQUEST_BYTES), answer, rights, handler);
     }
 
     /** The same for requests with a parser of their own. */
     <Q extends MessageLite, A extends MessageLite> RingTask<Q, A> taskParsedBy(
             String name,
-            Function<ByteBuffer, Q> parser,
+            RequestParser<Q> parser,
             A answer,
             Function<Q, List<Right>> rights,
             Handler<RingCall, Q, A> handler) {
@@ -152,7 +144,7 @@ final class Rpcs {
 
     /**
      * Parses a message of the prototype's type, whose bodies share the bytes. Unknown fields are dropped: each would be objects of
-     * a hundred times its size.
+     * a hundred times its size. What a client has sent goes through a {@link RequestParser}.
      *
      * @throws CodedException BAD_REQUEST if they are no such message
      */

@@ -8,18 +8,16 @@ import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.Status;
 import com.google.common.hash.Hashing;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.ringmq.broker.feature.Outcome;
 import io.ringmq.broker.feature.Refusal.Reason;
 import io.ringmq.broker.feature.RefusedException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,7 +30,10 @@ final class SendRpcs {
 
     static final int MAX_MESSAGES = 10_000;
 
-    /** Of all that is no body, which is objects of many times its size once it is parsed. */
+    /** Twenty for each message. */
+    static final int MAX_FIELDS = 200_000;
+
+    /** Of all that is no body. */
     static final int MAX_PROPERTY_BYTES = 2 << 20;
 
     private final Routes routes;
@@ -57,12 +58,10 @@ final class SendRpcs {
     }
 
     /** @throws CodedException unless the request has messages of one topic, within the bounds */
-    private static SendMessageRequest parse(ByteBuffer bytes) {
-        try {
-            requireWithinBounds(CodedInputStream.newInstance(bytes.duplicate()), bytes.remaining());
-        } catch (IOException e) {
-            throw Rpcs.malformed(e);
-        }
+    private static SendMessageRequest parse(ByteBuffer bytes, IntPredicate room) {
+        RequestShape shape = RequestShape.of(SendMessageRequest.getDescriptor(), bytes);
+        requireWithinBounds(shape.entries(), bytes.remaining() - shape.bodyBytes());
+        shape.require(MAX_FIELDS, room);
         SendMessageRequest request = Rpcs.parse(SendMessageRequest.getDefaultInstance(), bytes);
         if (request.getMessagesCount() == 0) {
             throw new CodedException(Code.MESSAGE_CORRUPTED, "the request has no message");
@@ -76,50 +75,18 @@ final class SendRpcs {
         return request;
     }
 
-    /** Measures a request without making its objects. */
-    private static void requireWithinBounds(CodedInputStream in, int requestBytes) throws IOException {
-        int messages = 0;
-        long bodyBytes = 0;
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (isBytesOf(SendMessageRequest.MESSAGES_FIELD_NUMBER, tag)) {
-                messages++;
-                int outer = in.pushLimit(in.readRawVarint32());
-                bodyBytes += bodyBytes(in);
-                in.popLimit(outer);
-            } else {
-                in.skipField(tag);
-            }
-        }
+    private static void requireWithinBounds(int messages, int propertyBytes) {
         if (messages > MAX_MESSAGES) {
             throw new CodedException(
                     Code.PAYLOAD_TOO_LARGE,
                     "the request has " + messages + " messages, the maximum is " + MAX_MESSAGES);
         }
-        if (requestBytes - bodyBytes > MAX_PROPERTY_BYTES) {
+        if (propertyBytes > MAX_PROPERTY_BYTES) {
             throw new CodedException(
                     Code.MESSAGE_PROPERTIES_TOO_LARGE,
                     "the properties of the request exceed " + MAX_PROPERTY_BYTES
                             + " bytes: send fewer messages at once");
         }
-    }
-
-    private static long bodyBytes(CodedInputStream message) throws IOException {
-        long bytes = 0;
-        for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
-            if (isBytesOf(Message.BODY_FIELD_NUMBER, tag)) {
-                int length = message.readRawVarint32();
-                message.skipRawBytes(length);
-                bytes += length;
-            } else {
-                message.skipField(tag);
-            }
-        }
-        return bytes;
-    }
-
-    private static boolean isBytesOf(int field, int tag) {
-        return WireFormat.getTagFieldNumber(tag) == field
-                && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
     }
 
     private void send(GrpcCall call, SendMessageRequest request, Outcome<List<SendMessageResponse>> outcome) {

@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * ring has accepted its settings; a refusal is its last message. Thread-safe.
  */
 final class TelemetryStream implements Method.Listener, ClientCommands {
+    /** Room for the stack traces of some hundred threads. */
+    static final int MAX_COMMAND_BYTES = 1 << 20;
+
+    static final RequestParser<TelemetryCommand> COMMANDS =
+            RequestParser.of(TelemetryCommand.getDefaultInstance(), MAX_COMMAND_BYTES);
+
     /** Java's clients wait 6 s for the answer to their settings. */
     private static final long SETTINGS_PATIENCE_MS = 5_000;
 
@@ -64,7 +70,7 @@ final class TelemetryStream implements Method.Listener, ClientCommands {
     @Override
     public void received(byte[] message) {
         try {
-            TelemetryCommand command = Rpcs.parse(TelemetryCommand.getDefaultInstance(), ByteBuffer.wrap(message));
+            TelemetryCommand command = COMMANDS.parse(ByteBuffer.wrap(message), exchange::holds);
             if (command.hasSettings()) {
                 Settings told = ServerSettings.checked(command.getSettings());
                 if (isFirst(told)) {
@@ -72,9 +78,16 @@ final class TelemetryStream implements Method.Listener, ClientCommands {
                 }
             } else {
                 Optional.ofNullable(questions.get(nonce(command))).ifPresent(question -> question.complete(command));
+                releaseUnlessAnswering();
             }
         } catch (RuntimeException e) {
             Statuses.outcome(nothing -> {}, this::refuse).failed(e);
+        }
+    }
+
+    private synchronized void releaseUnlessAnswering() {
+        if (!isAnswering) {
+            exchange.served();
         }
     }
 
@@ -88,6 +101,7 @@ final class TelemetryStream implements Method.Listener, ClientCommands {
         Settings following = next;
         next = null;
         isAnswering = following != null;
+        releaseUnlessAnswering();
         return following;
     }
 

@@ -1,8 +1,10 @@
 package io.ringmq.broker.main;
 
+import static java.util.Collections.nCopies;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import apache.rocketmq.v2.AckMessageEntry;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.HeartbeatRequest;
@@ -20,6 +22,7 @@ import apache.rocketmq.v2.ThreadStackTrace;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import com.sun.management.ThreadMXBean;
 import io.grpc.CallOptions;
@@ -58,6 +61,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -84,6 +88,9 @@ class GrpcBoundsTest {
             HEAP_BYTES);
     private final List<RawClient> clients = new ArrayList<>();
 
+    /** They never answer. */
+    private List<String> nameservers = List.of();
+
     private static int freePort() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
@@ -105,7 +112,7 @@ class GrpcBoundsTest {
         Nameservers none = new Nameservers() {
             @Override
             public List<String> addresses() {
-                return List.of();
+                return nameservers;
             }
 
             @Override
@@ -192,8 +199,7 @@ class GrpcBoundsTest {
         RawClient client = client();
         Message.Builder huge =
                 RawClient.message("orders", "").setBody(UnsafeByteOperations.unsafeWrap(new byte[40 << 20]));
-        Message.Builder manyKeys = RawClient.message(
-                "orders", "a", system -> system.addAllKeys(java.util.Collections.nCopies(1 << 20, "k")));
+        Message.Builder manyKeys = RawClient.message("orders", "a", system -> system.addAllKeys(nCopies(1 << 20, "k")));
         // Its field 1 is text, where a request has a message.
         Resource alien =
                 Resource.newBuilder().setResourceNamespace("not a message").build();
@@ -335,6 +341,112 @@ class GrpcBoundsTest {
         RawClient client = client();
 
         assertCheap(() -> client.stub().heartbeat(request));
+    }
+
+    @Test
+    void listsOfTinyEntriesAreRefusedBeforeTheyBecomeObjects() throws IOException {
+        serve();
+        RawClient client = client();
+        Message.Builder keys = RawClient.message("t", "a", system -> system.addAllKeys(nCopies(600_000, "k")));
+        Message.Builder map = RawClient.message("t", "a");
+        IntStream.range(0, 150_000).forEach(name -> map.putUserProperties(Integer.toString(name, 36), ""));
+        AckMessageRequest acks = AckMessageRequest.newBuilder()
+                .addAllEntries(nCopies(120_000, AckMessageEntry.getDefaultInstance()))
+                .build();
+        Settings.Builder topics = Settings.newBuilder();
+        topics.getPublishingBuilder().addAllTopics(nCopies(500_000, Resource.getDefaultInstance()));
+        ReceiveMessageRequest.Builder packed = ReceiveMessageRequest.newBuilder();
+        packed.getMessageQueueBuilder().addAllAcceptMessageTypesValue(nCopies(250_000, 1));
+
+        for (Supplier<Status> call : List.<Supplier<Status>>of(
+                () -> client.send(keys).getStatus(),
+                () -> client.send(map).getStatus(),
+                () -> client.stub().ackMessage(acks).getStatus(),
+                () -> client.stub().receiveMessage(packed.build()).next().getStatus(),
+                () -> client.telemetry().exchange(topics.build()).getStatus())) {
+            assertCheap(() -> assertEquals(Code.PAYLOAD_TOO_LARGE, call.get().getCode()));
+        }
+    }
+
+    /** Merging 50,000 of them would copy the keys as often. */
+    @Test
+    void aSingleFieldThatComesAgainIsRefused() throws IOException {
+        serve();
+        ByteString part = RawClient.message("t", "a", system -> system.addKeys("k"))
+                .build()
+                .toByteString();
+        UnknownFieldSet.Field twice = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(part.concat(part))
+                .build();
+        SendMessageRequest request = SendMessageRequest.newBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(SendMessageRequest.MESSAGES_FIELD_NUMBER, twice)
+                        .build())
+                .build();
+
+        assertEquals(
+                Code.BAD_REQUEST,
+                client().stub().sendMessage(request).getStatus().getCode());
+    }
+
+    /** Each of these has 270 KiB or less on the wire, and waits for a route. */
+    @Test
+    void requestsThatWaitCountWithTheirObjects() throws IOException {
+        nameservers = List.of("127.0.0.1:1");
+        serve();
+        RawClient client = client();
+        RawTelemetry stream = client.telemetry();
+        stream.send(TelemetryCommand.newBuilder()
+                .setSettings(RawTelemetry.producer(nCopies(16_000, "t").toArray(String[]::new))));
+        Waiting.until("the settings count", () -> port.heldBytes() > 2_000_000);
+        SendMessageRequest keys =
+                RawClient.request(RawClient.message("t", "a", system -> system.addAllKeys(nCopies(90_000, "k"))));
+        CompletableFuture<SendMessageResponse> first = new CompletableFuture<>();
+        for (int call = 0; call < 6; call++) {
+            ClientCall<SendMessageRequest, SendMessageResponse> send =
+                    client.channel().newCall(MessagingServiceGrpc.getSendMessageMethod(), CallOptions.DEFAULT);
+            send.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(SendMessageResponse answer) {
+                            first.complete(answer);
+                        }
+                    },
+                    new Metadata());
+            send.request(1);
+            send.sendMessage(keys);
+            send.halfClose();
+        }
+
+        assertEquals(
+                Code.TOO_MANY_REQUESTS,
+                first.orTimeout(30, TimeUnit.SECONDS).join().getStatus().getCode());
+        assertTrue(port.heldBytes() <= REQUEST_BYTES / 2, () -> port.heldBytes() + " bytes");
+    }
+
+    @Test
+    void everyRpcAsksForAClientId() throws IOException {
+        serve();
+        RawClient nameless = client().with("x-mq-client-id", null).with("x-mq-language", null);
+        for (MethodDescriptor<?, ?> method :
+                MessagingServiceGrpc.getServiceDescriptor().getMethods()) {
+            assertEquals(Code.CLIENT_ID_REQUIRED, firstStatus(nameless, method).getCode(), method.getFullMethodName());
+        }
+        awaitNothingHeld();
+    }
+
+    private static <Q, A> Status firstStatus(RawClient client, MethodDescriptor<Q, A> method) {
+        MessageLite request = method.equals(MessagingServiceGrpc.getTelemetryMethod())
+                ? TelemetryCommand.newBuilder()
+                        .setSettings(RawTelemetry.producer())
+                        .build()
+                : TelemetryCommand.getDefaultInstance();
+        var answer = (com.google.protobuf.Message) ClientCalls.blockingUnaryCall(
+                client.channel(),
+                method,
+                CallOptions.DEFAULT,
+                method.parseRequest(request.toByteString().newInput()));
+        return (Status) answer.getField(answer.getDescriptorForType().findFieldByName("status"));
     }
 
     @Test

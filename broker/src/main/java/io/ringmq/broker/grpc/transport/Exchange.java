@@ -54,6 +54,9 @@ public final class Exchange implements Carrier {
     /** Taken of {@link PortMemory#waiting}. */
     private long waitingBytes;
 
+    /** The part of {@link #requestBytes} that a stream {@link #holds} for the messages that are being served. */
+    private long servedBytes;
+
     /** Of the message that is arriving. */
     private long arrivedBytes;
 
@@ -137,6 +140,29 @@ public final class Exchange implements Carrier {
         }
     }
 
+    /**
+     * Counts what a message is parsed to as a part of the request; in a stream until it is {@link #served}.
+     *
+     * @return false if there is no room, and the call has been refused
+     */
+    public synchronized boolean holds(int bytes) {
+        if (isAnswered || isEnded) {
+            return false;
+        }
+        long before = requestBytes;
+        takeOrRefuse(isStream() ? bytes : Math.min(bytes, PortMemory.LARGEST_CALL_BYTES - requestBytes));
+        if (isStream() && !isAnswered) {
+            servedBytes += requestBytes - before;
+        }
+        return !isAnswered;
+    }
+
+    /** The messages that a stream has received so far need no memory any more. */
+    public synchronized void served() {
+        releaseRequest(servedBytes);
+        servedBytes = 0;
+    }
+
     /** Whether a whole message is to be served. */
     private synchronized boolean accept() {
         if (hasRequest && !isStream()) {
@@ -214,6 +240,7 @@ public final class Exchange implements Carrier {
         }
         answers.cancelReservation();
         releaseRequest(requestBytes);
+        servedBytes = 0;
         memory.waiting().release(connection.waitingBytes, waitingBytes);
         waitingBytes = 0;
         if (isEnded) {
@@ -293,7 +320,7 @@ public final class Exchange implements Carrier {
         if (isAnswered || isEnded) {
             return false;
         }
-        long bytes = requestBytes - arrivedBytes;
+        long bytes = requestBytes - arrivedBytes - servedBytes;
         if (waitingBytes == 0 && memory.waiting().take(connection.waitingBytes, bytes)) {
             waitingBytes = bytes;
             releaseRequest(bytes);

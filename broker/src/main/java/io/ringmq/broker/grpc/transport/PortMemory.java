@@ -23,7 +23,10 @@ record PortMemory(
     /** A stream with its metadata, and the objects of its call. */
     static final int CALL_BYTES = 8 << 10;
 
-    /** Half of it is room for the largest request. */
+    /** No call counts for more, so that each legal one can be served. */
+    static final int LARGEST_CALL_BYTES = 17 << 20;
+
+    /** Half of it is room for the largest call. */
     private static final long MIN_REQUEST_BYTES = 36L << 20;
 
     private static final int WAITING_PART_OF_HEAP = 8;
