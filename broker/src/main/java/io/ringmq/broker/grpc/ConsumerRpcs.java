@@ -1,6 +1,6 @@
 package io.ringmq.broker.grpc;
 
-import apache.rocketmq.v2.Broker;
+import apache.rocketmq.v2.Assignment;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.MessageQueue;
@@ -10,6 +10,7 @@ import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
+import io.ringmq.broker.feature.Outcome;
 import io.ringmq.broker.pop.PopRequest;
 import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.state.GroupConfig;
@@ -57,49 +58,69 @@ final class ConsumerRpcs {
                         })));
     }
 
-    /** One ring of the topic checks the rights, and says whether the group consumes in order. */
+    /** One ring of the topic checks the rights, and says by the first assignment whether the group consumes in order. */
     private void registerAssignments(Rpcs rpcs) {
         RingTask<QueryAssignmentRequest, QueryAssignmentResponse> task = rpcs.task(
                 MessagingServiceGrpc.getQueryAssignmentMethod(),
                 request -> ConsumerRequests.subscribing(request.getGroup(), request.getTopic()),
-                (call, request, outcome) -> routes.of(
-                        Names.topic(request.getTopic()), outcome.from(route -> assignments(call, request, route))));
+                (call, request, outcome) -> {
+                    GroupConfig group = call.view().group(Names.group(request.getGroup()));
+                    QueryAssignmentResponse.Builder first = QueryAssignmentResponse.newBuilder();
+                    first.addAssignmentsBuilder()
+                            .getMessageQueueBuilder()
+                            .setId(group != null && group.orderly() ? 0 : PopRequest.ANY_QUEUE);
+                    outcome.done(List.of(first.build()));
+                });
         rpcs.onNode(
                 MessagingServiceGrpc.getQueryAssignmentMethod(),
                 (call, request, outcome) -> routes.of(
                         Names.consumed(request.getTopic()),
-                        outcome.after(route -> task.run(call, route.ringToAsk(), request, outcome))));
+                        outcome.after(route -> task.run(call, route.ringToAsk(), request, outcome.after(first -> {
+                            int firstId = first.get(0)
+                                    .getAssignments(0)
+                                    .getMessageQueue()
+                                    .getId();
+                            assign(call, request, route, firstId != PopRequest.ANY_QUEUE, outcome);
+                        })))));
     }
 
     /** Every consumer of a group gets the same: all rings, or for order all queues. The leaders decide who gets a message. */
-    private static List<QueryAssignmentResponse> assignments(
-            RingCall call, QueryAssignmentRequest request, Route route) {
-        GroupConfig group = call.view().group(Names.group(request.getGroup()));
-        boolean inOrder = group != null && group.orderly();
+    private static void assign(
+            GrpcCall call,
+            QueryAssignmentRequest request,
+            Route route,
+            boolean inOrder,
+            Outcome<List<QueryAssignmentResponse>> outcome) {
         Endpoints endpoints = Routes.endpoints(request.getEndpoints());
+        List<Route.Part> parts = readable(route, request.getTopic().getName());
+        MessageQueue model = MessageQueue.newBuilder()
+                .setTopic(request.getTopic())
+                .setId(PopRequest.ANY_QUEUE)
+                .setPermission(Permission.READ)
+                .build();
+        long bytes = parts.stream()
+                .mapToLong(part -> (inOrder ? part.readable() : 1L)
+                        * QueueLists.of(model, part.ring(), endpoints).build().getSerializedSize())
+                .sum();
+        if (bytes > MAX_BYTES) {
+            throw new CodedException(
+                    Code.PAYLOAD_TOO_LARGE,
+                    "the assignments exceed " + MAX_BYTES + " bytes; use fewer queues or fewer endpoints");
+        }
+        QueueLists.answer(call, (int) bytes, () -> assignments(parts, model, endpoints, inOrder), outcome);
+    }
+
+    private static QueryAssignmentResponse assignments(
+            List<Route.Part> parts, MessageQueue model, Endpoints endpoints, boolean inOrder) {
         QueryAssignmentResponse.Builder answer =
                 QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-        long bytes = 0;
-        for (Route.Part part : readable(route, request.getTopic().getName())) {
-            MessageQueue any = MessageQueue.newBuilder()
-                    .setTopic(request.getTopic())
-                    .setId(PopRequest.ANY_QUEUE)
-                    .setPermission(Permission.READ)
-                    .setBroker(Broker.newBuilder().setName(part.ring()).setEndpoints(endpoints))
-                    .build();
-            int count = inOrder ? part.readable() : 1;
-            bytes += (long) count * any.getSerializedSize();
-            if (bytes > MAX_BYTES) {
-                throw new CodedException(
-                        Code.PAYLOAD_TOO_LARGE,
-                        "the assignments exceed " + MAX_BYTES + " bytes; use fewer queues or fewer endpoints");
-            }
-            for (int id = 0; id < count; id++) {
-                answer.addAssignmentsBuilder()
-                        .setMessageQueue(inOrder ? any.toBuilder().setId(id).build() : any);
+        for (Route.Part part : parts) {
+            MessageQueue.Builder queue = QueueLists.of(model, part.ring(), endpoints);
+            for (int id = 0; id < (inOrder ? part.readable() : 1); id++) {
+                answer.addAssignments(Assignment.newBuilder().setMessageQueue(inOrder ? queue.setId(id) : queue));
             }
         }
-        return List.of(answer.build());
+        return answer.build();
     }
 
     private static List<Route.Part> readable(Route route, String topic) {

@@ -84,6 +84,16 @@ final class NameserverCache<T> {
         }
     }
 
+    /** The last answer, however old; without any ring if there is none. */
+    Map<String, T> last(String key) {
+        Known<T> last = known.get(key);
+        return last == null ? Map.of() : last.rings;
+    }
+
+    synchronized int openInquiries() {
+        return inquiries.size();
+    }
+
     /** Returns the inquiry if it is new. */
     private synchronized Optional<Inquiry> enlist(String key, @Nullable Consumer<Optional<Map<String, T>>> then) {
         boolean isNew = !inquiries.containsKey(key);

@@ -196,9 +196,7 @@ final class Presence {
         };
         rings.forEach(tell);
         toLookUp(settings, runtime.random().nextInt())
-                .forEach(topic -> routes.recent(
-                        topic,
-                        Outcome.of(route -> route.parts().forEach(part -> tell.accept(part.ring())), why -> {})));
+                .forEach(topic -> routes.inPassing(topic, parts -> parts.forEach(part -> tell.accept(part.ring()))));
     }
 
     /** Other topics each time, if there are many. The rings that they lead to are kept in the client's profile. */

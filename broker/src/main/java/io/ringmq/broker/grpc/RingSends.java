@@ -156,9 +156,10 @@ final class RingSends {
                     results.put(run.places, entries);
                     if (runs.size() > 1) {
                         // This is the thread that applies the log.
+                        List<Run> rest = runs.subList(1, runs.size());
                         call.onWorker(
-                                results.of(places(runs.subList(1, runs.size()))),
-                                () -> send(runs.subList(1, runs.size())));
+                                Statuses.outcome(nothing -> {}, status -> results.fail(places(rest), status)),
+                                () -> send(rest));
                     }
                 },
                 status -> results.fail(places(runs), status));

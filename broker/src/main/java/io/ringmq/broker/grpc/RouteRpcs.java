@@ -1,6 +1,5 @@
 package io.ringmq.broker.grpc;
 
-import apache.rocketmq.v2.Broker;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.MessageQueue;
@@ -9,14 +8,10 @@ import apache.rocketmq.v2.Permission;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.Resource;
-import io.ringmq.broker.feature.Call;
 import io.ringmq.broker.feature.Outcome;
-import io.ringmq.broker.feature.Refusal;
-import io.ringmq.broker.feature.Refusal.Reason;
 import io.ringmq.server.access.Right;
 import io.ringmq.server.access.Right.Action;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** QueryRoute. Every queue has the endpoints by which the client came, and the broker id 0: any node serves any ring. Thread-safe. */
 final class RouteRpcs {
@@ -39,8 +34,9 @@ final class RouteRpcs {
                 topic -> List.of(Right.onTopic(Names.topic(topic), List.of(Action.PUB, Action.SUB, Action.GET))),
                 (call, topic, outcome) -> outcome.done(List.of(MessageQueue.newBuilder()
                         .setTopic(topic)
-                        .addAllAcceptMessageTypes(
-                                TopicTypes.inRoutes(call.view().topic(topic.getName())))
+                        .addAllAcceptMessageTypes(TopicTypes.inRoutes(
+                                call.view().topic(topic.getName()),
+                                call.client().language()))
                         .build())));
     }
 
@@ -59,7 +55,6 @@ final class RouteRpcs {
                 }))));
     }
 
-    /** A route of a hundred bytes may stand for 65,536 queues, so it is made only when there is room. */
     private static void answer(
             GrpcCall call,
             Route route,
@@ -74,18 +69,7 @@ final class RouteRpcs {
                     "the route of " + queues + " queues with these endpoints exceeds " + MAX_ANSWER_BYTES
                             + " bytes: use fewer of either");
         }
-        Consumer<Boolean> reply = hasRoom -> {
-            if (hasRoom) {
-                outcome.done(List.of(response(route, model, endpoints)));
-            } else {
-                outcome.refused(new Refusal(Reason.BUSY, Call.NO_ROOM));
-            }
-        };
-        if (call.carrier().reserve((int) bytes)) {
-            reply.accept(true);
-        } else {
-            call.carrier().awaitRoom((int) bytes, reply);
-        }
+        QueueLists.answer(call, (int) bytes, () -> response(route, model, endpoints), outcome);
     }
 
     private static int queues(Route.Part part) {
@@ -95,8 +79,7 @@ final class RouteRpcs {
     private static QueryRouteResponse response(Route route, MessageQueue model, Endpoints endpoints) {
         QueryRouteResponse.Builder response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
         for (Route.Part part : route.parts()) {
-            MessageQueue.Builder queue = model.toBuilder()
-                    .setBroker(Broker.newBuilder().setName(part.ring()).setEndpoints(endpoints));
+            MessageQueue.Builder queue = QueueLists.of(model, part.ring(), endpoints);
             for (int id = 0; id < queues(part); id++) {
                 response.addMessageQueues(queue.setId(id)
                         .setPermission(permission(id < part.readable(), id < part.writable()))

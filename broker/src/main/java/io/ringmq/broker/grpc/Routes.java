@@ -35,6 +35,7 @@ final class Routes {
     /** A send does not wait for the nameservers if its route is younger. */
     private static final long SENDING_AGE_MS = 30_000;
 
+    private static final int MAX_INQUIRIES_IN_PASSING = 128;
     private static final int PART_OF_HEAP = 128;
     private static final int MAX_ADDRESSES = 64;
     private static final int MAX_HOST_CHARS = 255;
@@ -104,6 +105,18 @@ final class Routes {
     /** As {@link #of(String, Outcome)}, for what is asked with every message: the route may be some seconds old. */
     void recent(String topic, Outcome<Route> outcome) {
         of(topic, SENDING_AGE_MS, outcome);
+    }
+
+    /**
+     * As {@link #recent}, for work that no call waits or counts for: the settings of one client name thousands of topics. While many
+     * questions to the nameservers are open, what is known has to do.
+     */
+    void inPassing(String topic, Consumer<List<Route.Part>> parts) {
+        if (topics.openInquiries() < MAX_INQUIRIES_IN_PASSING) {
+            recent(topic, Outcome.of(route -> parts.accept(route.parts()), why -> {}));
+        } else {
+            parts.accept(withHosted(topic, topics.last(topic)));
+        }
     }
 
     private void of(String topic, long maxAgeMs, Outcome<Route> outcome) {

@@ -18,6 +18,7 @@ import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.transport.ThrottledLog;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,7 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
     private static final long FIRST_SEND_PAUSE_MS = 10;
     private static final long LAST_SEND_PAUSE_MS = 1_000;
     private static final int RECEIVE_BATCH = 32;
+    private static final int MAX_LISTED_DELAYS = 64;
     private static final long LONG_POLL_MS = 20_000;
     private static final long MAX_DURATION_MS = TimeUnit.DAYS.toMillis(365);
     private static final Logger LOG = LoggerFactory.getLogger(ServerSettings.class);
@@ -114,6 +116,10 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
         RetryPolicy.Builder retries = RetryPolicy.newBuilder().setMaxAttempts((int)
                 Math.max(1, Math.min(Integer.MAX_VALUE, group.maxRetries() + 1L)));
         if (group.retryPolicy() instanceof Exponential growing) {
+            if (language == Language.PYTHON) {
+                // This client ignores any policy but a list, and then makes 17 attempts, one a second.
+                return retries.setCustomizedBackoff(listed(delaysMs(growing)));
+            }
             return retries.setExponentialBackoff(
                     exponential(growing.initialMs(), growing.maxMs(), growing.multiplier()));
         }
@@ -127,8 +133,23 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
             // This client ignores a policy with a list, and then gives up an ordered message after one attempt.
             return retries.setExponentialBackoff(exponential(delaysMs.get(0), Collections.max(delaysMs), 2));
         }
-        return retries.setCustomizedBackoff(CustomizedBackoff.newBuilder()
-                .addAllNext(delaysMs.stream().map(ServerSettings::duration).toList()));
+        return retries.setCustomizedBackoff(listed(delaysMs));
+    }
+
+    /** Up to the longest, which clients repeat. */
+    private static List<Long> delaysMs(Exponential growing) {
+        List<Long> delaysMs = new ArrayList<>();
+        double delayMs = (double) growing.initialMs();
+        for (; delayMs < growing.maxMs() && delaysMs.size() < MAX_LISTED_DELAYS; delayMs *= growing.multiplier()) {
+            delaysMs.add((long) delayMs);
+        }
+        delaysMs.add((long) Math.min(delayMs, (double) growing.maxMs()));
+        return delaysMs;
+    }
+
+    private static CustomizedBackoff.Builder listed(List<Long> delaysMs) {
+        return CustomizedBackoff.newBuilder()
+                .addAllNext(delaysMs.stream().map(ServerSettings::duration).toList());
     }
 
     private static ExponentialBackoff.Builder exponential(long initialMs, long maxMs, long multiplier) {

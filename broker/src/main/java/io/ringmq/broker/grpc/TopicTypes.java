@@ -3,6 +3,7 @@ package io.ringmq.broker.grpc;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.protocol.Language;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,13 @@ final class TopicTypes {
         };
     }
 
-    /** A client that finds a type in a route which it does not know cannot start, so only a priority topic names that type. */
-    static List<MessageType> inRoutes(@Nullable TopicConfig topic) {
+    /**
+     * Old clients for Java and C# cannot start with a route that names a type which they do not know, so for most only a priority
+     * topic names that type. Those for Python and Rust take any, and check some sends against it whatever their settings say.
+     */
+    static List<MessageType> inRoutes(@Nullable TopicConfig topic, Language language) {
         List<MessageType> accepted = accepted(topic);
-        return accepted.equals(ALL) ? MIXED : accepted;
+        return accepted.equals(ALL) && language != Language.PYTHON && language != Language.RUST ? MIXED : accepted;
     }
 
     /** The type that follows from the properties of a message, whichever its client names. */

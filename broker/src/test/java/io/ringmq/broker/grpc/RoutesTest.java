@@ -100,6 +100,24 @@ class RoutesTest implements Nameservers {
     }
 
     @Test
+    void theTopicsOfSettingsDoNotFloodTheNameservers() {
+        routes.of("orders", noting());
+        answer("a", "ring-1");
+        answer("b", "ring-1");
+        for (int topic = 0; topic < 128; topic++) {
+            routes.inPassing("unknown-" + topic, parts -> {});
+        }
+        asked.clear();
+
+        routes.inPassing("another", parts -> told.add("another in " + parts.size()));
+        routes.inPassing("orders", parts -> told.add("orders in " + parts.size()));
+        assertEquals(List.of("ring-1", "another in 0", "orders in 1"), told);
+        assertEquals(Map.of(), asked);
+        routes.of("another", noting());
+        assertEquals(2, asked.size(), "a call still asks");
+    }
+
+    @Test
     void aSilentNameserverIsWaitedForOnlyBriefly() {
         routes.of("orders", noting());
         answer("a", "ring-0");
