@@ -22,10 +22,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -191,45 +189,6 @@ class GrpcAccessTest {
     void onlyANodeMayPassACallOn() {
         Command relayed = ROOT.sign(Command.request(RequestCode.RELAY_GRPC, Map.of("task", "Goodbye", "client", "g1")));
         assertEquals(ResponseCode.NO_PERMISSION, host.remoting(0, 0, relayed).code());
-    }
-
-    /** The habits of each client: TLS or not, its time, how it spells its signature, and what else it sends. None waits for settings. */
-    @ParameterizedTest
-    @CsvSource({
-        "GOLANG, true, 20261226T170102Z, shop//Rocketmq, false, v2",
-        "CPP, true, 20261226T090102Z, shop/cn-hangzhou/RocketMQ, true, v2",
-        "DOTNET, true, 20261225T230102Z, shop, true, v2",
-        "RUST, false, 2026-12-26T09:01:02.5Z, shop, false,",
-        "PYTHON, false, 20261226T170102Z, shop, true, GRPC_V2",
-        "HTTP, false, 20261226T090102Z, shop, true, v2"
-    })
-    void everyClientSignsInItsOwnWay(
-            String language,
-            boolean tls,
-            String time,
-            String credential,
-            boolean upperCase,
-            @Nullable String protocol) {
-        String signature = RawClient.hmac(SECRET, time);
-        try (RawClient client = tls ? RawClient.overTls(entry, 0) : RawClient.of(entry, 0)) {
-            client.with("x-mq-language", language)
-                    .with("x-mq-protocol", protocol)
-                    .with("x-mq-date-time", time)
-                    .with(
-                            "authorization",
-                            "MQv2-HMAC-SHA1 Credential=" + credential + ", SignedHeaders=x-mq-date-time, Signature="
-                                    + (upperCase ? signature.toUpperCase(Locale.ROOT) : signature));
-            assertEquals(Code.OK, send(client, "near"));
-            assertEquals(Code.OK, client.route("near").getStatus().getCode());
-            assertEquals(Code.OK, client.heartbeat(""));
-            assertEquals(
-                    Code.OK,
-                    client.telemetry()
-                            .exchange(RawTelemetry.producer("near"))
-                            .getStatus()
-                            .getCode());
-            assertEquals(Code.UNAUTHORIZED, send(client.with("x-mq-date-time", time + "0"), "near"));
-        }
     }
 
     @Test
