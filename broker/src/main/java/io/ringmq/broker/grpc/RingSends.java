@@ -35,6 +35,9 @@ final class RingSends {
     /** As much as each call is counted for anyway. */
     private static final int FREE_EXPANSION_BYTES = 8 << 10;
 
+    private static final Status OUT_OF_TIME =
+            Statuses.of(Code.REQUEST_TIMEOUT, "not stored: the messages before it have used up the time of the call");
+
     private final RingCall call;
     private final String topic;
     private final SendResults results;
@@ -154,7 +157,9 @@ final class RingSends {
         Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
                 entries -> {
                     results.put(run.places, entries);
-                    if (runs.size() > 1) {
+                    if (runs.size() > 1 && (call.remainingMs() <= 0 || call.isCancelled())) {
+                        results.fail(places(runs.subList(1, runs.size())), OUT_OF_TIME);
+                    } else if (runs.size() > 1) {
                         // This is the thread that applies the log.
                         List<Run> rest = runs.subList(1, runs.size());
                         call.onWorker(
