@@ -87,7 +87,8 @@ public final class Balancer {
         }
         Path file = spec.dir().resolve(NAME + ".cfg");
         try {
-            Files.writeString(file, global() + config(cluster.distribution().home(), spec));
+            Files.writeString(
+                    file, global("stdout") + config(cluster.distribution().home(), spec));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
@@ -115,11 +116,11 @@ public final class Balancer {
     }
 
     /** In the place of what a distribution's own haproxy.cfg has. A connection takes two files. */
-    private static String global() {
+    private static String global(String log) {
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : 1_024;
-        return "global\n  log stdout format iso daemon\n  maxconn "
+        return "global\n  log " + log + " format iso daemon\n  maxconn "
                 + Math.min(MAX_CONNECTIONS, (files - SPARE_FILES) / 2) + "\n\n";
     }
 
@@ -131,19 +132,35 @@ public final class Balancer {
                 .replace(
                         "/opt/ringmq/one-address/haproxy.lua",
                         quoted(home.resolve(SHIPPED).resolve("haproxy.lua")));
-        if ("enforcing".equalsIgnoreCase(spec.brokerKeys().get(ClusterSecurity.TLS_MODE))) {
-            head = filled(
-                    head,
-                    Map.of(
-                            "#default-server check-ssl",
-                            "default-server check-ssl",
-                            "/etc/ringmq/authority.pem",
-                            quoted(spec.security().authority())));
-        }
-        return head
+        return withTls(head, spec)
                 + IntStream.range(0, spec.rings())
                         .mapToObj(ring -> filled(shipped.substring(ringAt), addresses(spec, ring)))
                         .collect(Collectors.joining("\n"));
+    }
+
+    /** A whole configuration from the shipped file for gRPC clients, on the address of the first ring's balancer. */
+    public static String grpcConfig(Path home, ClusterSpec spec) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        values.put("ring-0", spec.ringName(0));
+        values.put("192.0.2.100:8081", spec.balancerAddress(0));
+        for (int node = 0; node < ClusterSpec.NODES; node++) {
+            values.put("192.0.2.1" + node + ":8081 port 5557", spec.grpcAddress(node) + " port " + spec.httpPort(node));
+        }
+        return global("stderr")
+                + withTls(filled(Files.readString(home.resolve(SHIPPED).resolve("haproxy-grpc.cfg")), values), spec);
+    }
+
+    private static String withTls(String text, ClusterSpec spec) {
+        if (!"enforcing".equalsIgnoreCase(spec.brokerKeys().get(ClusterSecurity.TLS_MODE))) {
+            return text;
+        }
+        return filled(
+                text,
+                Map.of(
+                        "#default-server check-ssl",
+                        "default-server check-ssl",
+                        "/etc/ringmq/authority.pem",
+                        quoted(spec.security().authority())));
     }
 
     private static String quoted(Path file) {

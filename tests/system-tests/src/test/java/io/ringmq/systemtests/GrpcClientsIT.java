@@ -69,9 +69,9 @@ class GrpcClientsIT {
         }
     }
 
-    /** With HTTP for the balancer of Node.js. */
+    /** With HTTP for the console, and for the balancer of Node.js. */
     private static GrpcCluster start(boolean secured) throws IOException {
-        return new GrpcCluster("grpc", secured, spec -> ClusterHarness.calm(LongRun.ENABLED ? spec.withHttp() : spec));
+        return new GrpcCluster("grpc", secured, spec -> ClusterHarness.calm(spec.withHttp()));
     }
 
     private static void assertIsRefused(GrpcCluster cluster, List<String> login) {

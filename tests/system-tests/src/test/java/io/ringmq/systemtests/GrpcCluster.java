@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.AdminBuilder;
+import io.ringmq.client.producer.Producer;
+import io.ringmq.client.producer.ProducerBuilder;
 import io.ringmq.cluster.Balancer;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Three nodes that serve gRPC, open or with TLS and users, and their clients. Closing it ends them all. */
 final class GrpcCluster implements AutoCloseable {
@@ -40,18 +43,22 @@ final class GrpcCluster implements AutoCloseable {
     private final List<String> user = new ArrayList<>();
     private final StockClient stock;
     private final Admin admin;
+    private @Nullable Credentials application;
+    private boolean hasBalancer;
 
     GrpcCluster(String name, boolean secured, UnaryOperator<ClusterSpec> changes) throws IOException {
         harness = ClusterHarness.start(
                 name + (secured ? "-secured" : "-open"),
-                usual -> changes.apply((secured ? usual.secured() : usual).withGrpc()));
+                usual -> changes.apply((secured ? usual.secured() : usual)
+                        .withGrpc()
+                        .withBrokerKey("proxyProtocolFrom", usual.placement().namesrvHost())));
         cluster = harness.cluster();
         spec = cluster.spec();
         AdminBuilder builder =
                 Admin.builder().nameservers(spec.namesrvAddress()).timeout(GrpcProgram.TIMEOUT);
         if (secured) {
             SecuredCluster security = new SecuredCluster(cluster);
-            Credentials application = Credentials.read(spec.security().userFile());
+            application = Credentials.read(spec.security().userFile());
             user.addAll(List.of("--user", application.accessKey(), "--secret", application.secretKey()));
             builder.tls(security.tls())
                     .credentials(Credentials.read(spec.security().superUserFile()));
@@ -68,6 +75,19 @@ final class GrpcCluster implements AutoCloseable {
 
     Admin admin() {
         return admin;
+    }
+
+    /** A producer of the SDK, which speaks remoting. */
+    ProducerBuilder producer() {
+        ProducerBuilder builder =
+                Producer.builder().nameservers(spec.namesrvAddress()).timeout(GrpcProgram.TIMEOUT);
+        return application != null
+                ? builder.tls(new SecuredCluster(cluster).tls()).credentials(application)
+                : builder;
+    }
+
+    String mqadmin(String... arguments) {
+        return stock.mqadmin(GrpcProgram.TIMEOUT, arguments);
     }
 
     /** Runs a program of the remoting client 5.5.0. */
@@ -107,15 +127,29 @@ final class GrpcCluster implements AutoCloseable {
         return program;
     }
 
+    /** Gives a Java client the balancer, too. */
+    GrpcProgram startBehindBalancer(GrpcLibrary library) throws IOException, InterruptedException {
+        if (library == GrpcLibrary.NODE) {
+            return start(library);
+        }
+        GrpcProgram program = startJava(library, balancer(), user);
+        closers.add(program::close);
+        return program;
+    }
+
     /** @param login options of the program; the caller closes it */
     GrpcProgram startJava(GrpcLibrary library, List<String> login) {
+        return startJava(library, spec.grpcEndpoints(), login);
+    }
+
+    private GrpcProgram startJava(GrpcLibrary library, String endpoints, List<String> login) {
         StockClient client = new StockClient(
                 cluster.distribution(),
                 library,
                 spec.namesrvAddress(),
                 spec.dir().resolve(library.toString()),
                 "256m");
-        String[] arguments = Stream.concat(Stream.of("--endpoints", spec.grpcEndpoints()), login.stream())
+        String[] arguments = Stream.concat(Stream.of("--endpoints", endpoints), login.stream())
                 .toArray(String[]::new);
         return new GrpcProgram(library, cluster.await(), events -> client.start("StockGrpcClient", events, arguments));
     }
@@ -129,7 +163,7 @@ final class GrpcCluster implements AutoCloseable {
             command.add("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH=" + spec.security().authority());
         }
         command.addAll(List.of("node", program.resolve("client.js").toString()));
-        command.addAll(List.of("--endpoints", startBalancer(), "--tls", Boolean.toString(tls)));
+        command.addAll(List.of("--endpoints", balancer(), "--tls", Boolean.toString(tls)));
         command.addAll(user);
         return new GrpcProgram(
                 GrpcLibrary.NODE,
@@ -137,30 +171,17 @@ final class GrpcCluster implements AutoCloseable {
                 events -> EventProcess.start(command, program.resolve("node.log"), events));
     }
 
-    /** Starts a haproxy that spreads connections over the nodes that are ready, and cuts those of the others. Returns its address. */
-    private String startBalancer() throws IOException {
+    /** The address of a haproxy with the shipped file for gRPC, which the first call starts. */
+    private String balancer() throws IOException {
         assumeTrue(Balancer.program().isPresent(), "there is no haproxy");
-        List<String> lines = new ArrayList<>(List.of(
-                "listen grpc",
-                "  bind " + spec.balancerAddress(0),
-                "  mode tcp",
-                "  timeout connect 1s",
-                "  timeout client 1m",
-                "  timeout server 1m",
-                "  option redispatch 1",
-                "  option httpchk GET /ready?ring=" + spec.ringName(0),
-                "  default-server check inter 1s fall 3 rise 1 on-marked-down shutdown-sessions"
-                        + (spec.security().hasTls()
-                                ? " check-ssl ssl-max-ver TLSv1.2 ca-file "
-                                        + spec.security().authority()
-                                : "")));
-        for (int node = 0; node < ClusterSpec.NODES; node++) {
-            lines.add(
-                    "  server " + spec.nodeName(node) + " " + spec.grpcAddress(node) + " port " + spec.httpPort(node));
+        if (!hasBalancer) {
+            hasBalancer = true;
+            Path file = Files.writeString(
+                    spec.dir().resolve("haproxy.cfg"),
+                    Balancer.grpcConfig(cluster.distribution().home(), spec));
+            List<String> command = List.of(Balancer.program().orElseThrow().toString(), "-db", "-f", file.toString());
+            closers.add(EventProcess.start(command, spec.dir().resolve("haproxy.log"), event -> {})::close);
         }
-        Path file = Files.write(spec.dir().resolve("haproxy.cfg"), lines);
-        List<String> command = List.of(Balancer.program().orElseThrow().toString(), "-db", "-f", file.toString());
-        closers.add(EventProcess.start(command, spec.dir().resolve("haproxy.log"), event -> {})::close);
         return "localhost:" + spec.balancerPort(0);
     }
 

@@ -1,6 +1,7 @@
 package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
@@ -30,12 +31,16 @@ class GrpcFaultsIT {
     /** Longer than any client takes to give up a silent node, if it does so at all. */
     private static final Duration FREEZE = Duration.ofSeconds(36);
 
-    private static final String HELD = "held";
+    /** Longer than a message is hidden without a holder. */
+    private static final Duration HOLD = Duration.ofSeconds(40);
+
+    private static final String HELD = "held-";
 
     private record Phase(String name, long fromMs, long toMs) {}
 
     private final List<GrpcLoad> loads = new ArrayList<>();
     private final List<Phase> phases = new ArrayList<>();
+    private long heldMs;
 
     @Test
     void anOpenCluster() throws IOException, InterruptedException {
@@ -43,7 +48,7 @@ class GrpcFaultsIT {
     }
 
     @Test
-    void aSecuredCluster() throws IOException, InterruptedException {
+    void aSecuredClusterBehindABalancer() throws IOException, InterruptedException {
         run(true);
     }
 
@@ -57,20 +62,21 @@ class GrpcFaultsIT {
             LocalCluster cluster = grpc.cluster();
             Await await = cluster.await();
             for (GrpcLibrary library : GrpcLibrary.values()) {
-                loads.add(new GrpcLoad(grpc, grpc.start(library)));
+                loads.add(new GrpcLoad(grpc, secured ? grpc.startBehindBalancer(library) : grpc.start(library)));
             }
             loads.forEach(GrpcLoad::start);
             awaitFlow(await);
-            // At rest these messages are renewed. In the next three faults no client is long without a node, so they
-            // stay its own.
-            loads.forEach(GrpcFaultsIT::hold);
+            // In the next three faults no client is long without a node, so what it holds stays its own.
             phase(await, "at rest", () -> await.pause(ABSENCE));
             phase(await, "leader killed", () -> strike(cluster, Disturbance.LEADER_KILLED));
             phase(await, "SIGTERM", () -> strike(cluster, Disturbance.LEADER_STOPPED));
             phase(await, "all killed", () -> killAll(cluster));
+            await.until(
+                    "the last held messages to be overdue",
+                    TIMEOUT,
+                    () -> await.clock().millis() > heldMs + HOLD.toMillis());
             loads.forEach(load -> load.client().call("release"));
-            phase(await, "frozen", () -> freezeLeader(cluster));
-
+            phase(await, "frozen", () -> freezeLeader(cluster, secured));
             loads.forEach(GrpcLoad::stopSending);
             await.holds(TIMEOUT, () -> missing(Long.MAX_VALUE).isEmpty());
             String table = table();
@@ -85,19 +91,26 @@ class GrpcFaultsIT {
         }
     }
 
-    /** Has a push consumer take a message and keep it, for longer than it is hidden without renewals. */
-    private static void hold(GrpcLoad load) {
-        load.client().call("send", "topic", load.name(Kind.NORMAL), "id", HELD, "fate", "hold");
-        load.client().awaitIds(load.name(Kind.NORMAL), List.of(HELD));
+    /** Has a push consumer of each client take a message and keep it. A fault that follows at once comes before the renewal. */
+    private void hold(Await await) {
+        String id = HELD + phases.size();
+        loads.forEach(load -> load.client().call("send", "topic", load.name(Kind.NORMAL), "id", id, "fate", "hold"));
+        loads.forEach(load -> load.client().awaitIds(load.name(Kind.NORMAL), List.of(id)));
+        heldMs = await.clock().millis();
     }
 
-    private static void strike(LocalCluster cluster, Disturbance fault) {
+    private void strike(LocalCluster cluster, Disturbance fault) {
+        hold(cluster.await());
         fault.strike(cluster);
         cluster.await().pause(ABSENCE);
         startDeadNodes(cluster);
     }
 
-    private static void killAll(LocalCluster cluster) {
+    private void killAll(LocalCluster cluster) {
+        List<Long> nodes =
+                IntStream.range(0, ClusterSpec.NODES).mapToObj(cluster::pid).toList();
+        hold(cluster.await());
+        Signal.STOP.send(nodes); // all at once
         IntStream.range(0, ClusterSpec.NODES).forEach(cluster::kill);
         startDeadNodes(cluster);
     }
@@ -114,11 +127,16 @@ class GrpcFaultsIT {
         Disturbance.NODE_RETURNED.strike(cluster);
     }
 
-    private static void freezeLeader(LocalCluster cluster) {
+    /** Clients behind the balancer work again while the node is frozen. */
+    private void freezeLeader(LocalCluster cluster, boolean areBalanced) {
         List<Long> leader = List.of(cluster.pid(cluster.awaitLeader(0)));
         Signal.STOP.send(leader);
+        long frozenMs = cluster.await().clock().millis();
         cluster.await().pause(FREEZE);
+        boolean flows = !areBalanced
+                || cluster.await().holds(TIMEOUT, () -> loads.stream().allMatch(load -> load.flowsSince(frozenMs)));
         Signal.CONT.send(leader);
+        assertTrue(flows, "clients behind the balancer wait for the frozen node");
     }
 
     /** It lasts until every client works again, and has caught up. */

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.client.admin.DeadLetter;
+import io.ringmq.client.compression.Compression;
+import io.ringmq.client.producer.Message;
+import io.ringmq.client.producer.Producer;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.EventLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +50,7 @@ final class GrpcKinds {
         checks.put("timed", this::timedMessagesAreNotEarly);
         checks.put("to-remoting", this::bothKindsOfConsumerGetWhatWasSent);
         checks.put("from-remoting", this::compressedBodiesOfARemotingProducerArrive);
+        checks.put("lz4-zstd", this::bodiesInLz4AndZstdArriveAndToolsShowTheirConsumer);
         checks.put("fifo", this::groupsStayInOrderPastAFailingMessage);
         checks.put("retries", this::aFailingMessageBecomesADeadLetter);
         checks.put("simple", this::aSimpleConsumerFiltersHidesAndAcknowledges);
@@ -91,6 +96,41 @@ final class GrpcKinds {
                 distinct(cluster.stored(name).of("consumed"), "id", "msgId", "tag", "bodyCrc"),
                 distinct(client.consumed(name), "id", "msgId", "tag", "bodyCrc"));
         assertEquals(Set.of(List.of("m-0", "0"), List.of("m-1", "1")), distinct(client.consumed(name), "keys", "n"));
+    }
+
+    private void bodiesInLz4AndZstdArriveAndToolsShowTheirConsumer(String name) {
+        cluster.cluster().createTopic(name, 1);
+        String padding = " padding".repeat(1_000);
+        Set<List<String>> sent = new HashSet<>();
+        for (Compression compression : List.of(Compression.LZ4, Compression.ZSTD)) {
+            try (Producer producer =
+                    cluster.producer().group(name).compression(compression).build()) {
+                producer.send(Message.of(name, "body of " + compression + padding)
+                        .withKeys(compression.name())
+                        .withProperty("systest_id", compression.name()));
+            }
+            sent.add(List.of(compression.name(), crcOfBody(compression + padding)));
+        }
+        push(name);
+        client.awaitIds(name, List.of("LZ4", "ZSTD"));
+        assertEquals(sent, distinct(client.consumed(name), "id", "bodyCrc"));
+
+        if (!cluster.cluster().spec().security().hasTls()) {
+            String id = new ApiClient(cluster.cluster(), 0)
+                    .until("group/clients?name=" + name, "/clients/total", 1)
+                    .at("/clients/items/0/id")
+                    .asText();
+            assertFalse(id.isEmpty());
+            CommandShell ringmq = CommandShell.of(cluster.cluster().spec().namesrvAddress());
+            await.until(
+                    "ringmq to show " + id,
+                    TIMEOUT,
+                    () -> ringmq.ok("group describe " + name).contains(id));
+            await.until(
+                    "mqadmin to show " + id,
+                    TIMEOUT,
+                    () -> cluster.mqadmin("consumerConnection", "-g", name).contains(id));
+        }
     }
 
     private void groupsStayInOrderPastAFailingMessage(String name) {

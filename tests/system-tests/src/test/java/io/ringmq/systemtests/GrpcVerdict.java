@@ -73,17 +73,19 @@ final class GrpcVerdict {
 
     /** A send that its client has repeated may be stored twice, and then two consumers may each have a copy. */
     private void checkListeners(Kind kind, Map<String, Long> copies) {
-        Map<String, Event> before = new HashMap<>();
+        Map<String, List<Event>> before = new HashMap<>();
         List<Event> calls = load.client().events().of("left").stream()
                 .filter(call -> call.get("name").startsWith(load.name(kind)))
                 .filter(call -> copies.getOrDefault(call.get("id"), 0L) == 1)
                 .sorted(Comparator.comparingLong(call -> call.number("since")))
                 .toList();
         for (Event call : calls) {
-            Event other = before.put(call.get("id"), call);
-            if (other != null && call.number("since") < other.timeMs()) {
-                report(kind, "two listeners at once: " + other + " and " + call);
-            }
+            List<Event> others = before.computeIfAbsent(call.get("id"), id -> new ArrayList<>());
+            others.stream()
+                    .filter(other ->
+                            !other.get("name").equals(call.get("name")) && call.number("since") < other.timeMs())
+                    .forEach(other -> report(kind, "two consumers at once: " + other + " and " + call));
+            others.add(call);
         }
     }
 
