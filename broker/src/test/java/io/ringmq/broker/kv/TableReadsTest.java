@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.body.TableBodies.Page;
@@ -26,7 +27,6 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Keys, ranges, lists and changes. */
@@ -34,13 +34,8 @@ class TableReadsTest {
     private static final String LARGE = "x".repeat(60_000);
 
     private final TestRing ring = new TestRing();
-    private long tableId;
-
-    @BeforeEach
-    void createTable() {
-        TestTables.create(ring, "t", 1);
-        tableId = TestTables.describe(ring, "t").id();
-    }
+    private final CompactedTopic topic = CompactedTopic.createIn(ring);
+    private final long tableId = TestTables.describe(ring, "t").id();
 
     @AfterEach
     void close() {
@@ -180,20 +175,11 @@ class TableReadsTest {
     void aDeleteThatIsTheLastChangeWhichRetentionTakesIsNotLost() {
         long before = write(ring, put("t", "k", "v"));
         write(ring, delete("t", "k"));
-        ring.createTopic("filler", 1);
-        for (int i = 0; i < 40; i++) {
-            ring.send("filler", LARGE, "").answer(ResponseCode.SUCCESS);
-        }
-        ring.deleteSegments();
+        topic.loseLog();
+        assertEquals(List.of("-k@2"), rows(changes("", before, 0)));
+        assertRemark(changes("", before - 1, 0), ResponseCode.PULL_OFFSET_MOVED, "retention");
 
-        Reply whileTheTombstoneStays = changes("", before, 0);
-        if (whileTheTombstoneStays.answer().code() != ResponseCode.PULL_OFFSET_MOVED) {
-            assertEquals(List.of("-k@2"), rows(whileTheTombstoneStays));
-        }
-        for (int hour = 0; hour < 26; hour++) {
-            ring.setForwardMs += 3_600_000;
-            ring.timer.advance(120_000);
-        }
+        topic.dropTombstones();
         assertRemark(changes("", before, 0), ResponseCode.PULL_OFFSET_MOVED, "retention");
         assertEquals(List.of(), rows(range("", "", 10, false)));
         assertEquals(List.of(), rows(changes("", before + 1, 0)));
