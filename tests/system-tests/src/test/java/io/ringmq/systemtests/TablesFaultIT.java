@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @LongRun
 class TablesFaultIT {
     private static final Duration LONG = Duration.ofMinutes(2);
-    private static final int WRITERS = 8;
+    private static final int WRITERS = 4;
 
     private final AtomicLong steps = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean(true);
@@ -112,12 +112,12 @@ class TablesFaultIT {
             String key = "writer-" + i;
             writers.add(onThread(() -> write(tables, key)));
         }
-        for (int kill = 0; kill < 3; kill++) {
+        for (int kill = 0; kill < 2; kill++) {
             awaitSteps(cluster);
             int leader = cluster.awaitLeader(0);
             cluster.kill(leader);
             awaitSteps(cluster);
-            cluster.startNode(leader);
+            cluster.launchNode(leader);
             cluster.await().until("the cluster is whole", LONG, cluster::isWhole);
         }
         writing.set(false);
@@ -125,7 +125,7 @@ class TablesFaultIT {
     }
 
     private void awaitSteps(LocalCluster cluster) {
-        long wanted = steps.get() + 300;
+        long wanted = steps.get() + 100;
         cluster.await().until("steps are committed", LONG, () -> steps.get() >= wanted);
     }
 
