@@ -22,8 +22,6 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
     private final WriteGate gate;
     private volatile long nextMs = TopicRows.NEVER;
 
-    private record Due(String key, long offset) {}
-
     private record Waiting(TopicRows topic, long sinceMs) {}
 
     ExpiredKeys(RowView view, RowMessages messages, WriteGate gate) {
@@ -52,16 +50,16 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
                 .toList();
         for (int i = 0; i < waiting.size() && records.size() < 2 * MAX_KEYS; i++) {
             TopicRows topic = waiting.get(i).topic;
-            due(topic, nowMs, MAX_KEYS - records.size() / 2).forEach(due -> add(records, topic, due));
+            due(topic, nowMs, MAX_KEYS - records.size() / 2).forEach(key -> add(records, topic, key, nowMs));
         }
         nextMs =
                 view.topics().stream().mapToLong(TopicRows::expiresFromMs).min().orElse(TopicRows.NEVER);
         return new DeadlineScheduler.Round(records, results -> {});
     }
 
-    private List<Due> due(TopicRows topic, long nowMs, int most) {
+    private List<String> due(TopicRows topic, long nowMs, int most) {
         long fromMs = topic.takeExpiry();
-        List<Due> due = new ArrayList<>();
+        List<String> due = new ArrayList<>();
         try {
             view.store()
                     .scan(
@@ -71,9 +69,7 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
                             (key, value) -> {
                                 long expiresMs = RowKeys.timeOfExpiry(key);
                                 topic.expiresAt(expiresMs);
-                                return expiresMs <= nowMs
-                                        && due.add(new Due(RowKeys.keyOfExpiry(key), StateKeys.toLong(value)))
-                                        && due.size() < most;
+                                return expiresMs <= nowMs && due.add(RowKeys.keyOfExpiry(key)) && due.size() < most;
                             });
         } catch (RuntimeException e) {
             topic.expiresAt(fromMs);
@@ -82,11 +78,13 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
         return due;
     }
 
-    private void add(List<ProposedRecord> records, TopicRows topic, Due due) {
-        byte[] slot = view.store().get(Family.ROW_KEYS, RowKeys.slot(topic.id(), StateKeys.name(due.key)));
-        if (slot != null) {
-            records.add(new RowCommand.Expire(topic.name(), topic.id(), due.key, due.offset).toRecord());
-            records.add(messages.expired(topic.name(), Slot.decode(slot).queueId(), due.key));
+    /** The key may have been written again since it was found. */
+    private void add(List<ProposedRecord> records, TopicRows topic, String key, long nowMs) {
+        byte[] stored = view.store().get(Family.ROW_KEYS, RowKeys.slot(topic.id(), StateKeys.name(key)));
+        Slot slot = stored == null ? null : Slot.decode(stored);
+        if (slot != null && !slot.tombstone() && !slot.isLive(nowMs)) {
+            records.add(new RowCommand.Expire(topic.name(), topic.id(), key, slot.queueId(), slot.offset()).toRecord());
+            records.add(messages.expired(topic.name(), slot.queueId(), key));
         }
     }
 }

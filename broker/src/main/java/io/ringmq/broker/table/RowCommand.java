@@ -13,14 +13,14 @@ import java.util.stream.Stream;
  * the notation of {@link PayloadWriter}:
  *
  * <pre>
- *  EXPIRE_ROW       version 1, topic text, topic id 4, key text, offset 8
+ *  EXPIRE_ROW       version 1, topic text, topic id 4, key text, queue id 4, offset 8
  *  MARK_ROWS        version 1, topic text, topic id 4, queue id 4, offset 8, time 8
  *  DROP_TOMBSTONES  version 1, topic text, topic id 4, queue id 4, count 4, { key text, offset 8 } * count
  * </pre>
  */
 sealed interface RowCommand extends StateCommand {
-    /** Guards the tombstone behind it, which is skipped unless the key still has the value of this offset. */
-    record Expire(String topic, int topicId, String key, long offset) implements RowCommand {
+    /** Guards the tombstone behind it, which is skipped unless the key still has the value of this queue and offset. */
+    record Expire(String topic, int topicId, String key, int queueId, long offset) implements RowCommand {
         @Override
         public byte type() {
             return RecordType.EXPIRE_ROW;
@@ -28,12 +28,14 @@ sealed interface RowCommand extends StateCommand {
 
         @Override
         public void write(PayloadWriter out) {
-            out.putText(topic).putInt(topicId).putText(key).putLong(offset);
+            out.putText(topic).putInt(topicId).putText(key).putInt(queueId).putLong(offset);
         }
 
         static Expire decode(ByteBuffer payload) {
             return PayloadReader.readVersioned(
-                    "EXPIRE_ROW", payload, in -> new Expire(in.getText(), in.getInt(), in.getText(), in.getLong()));
+                    "EXPIRE_ROW",
+                    payload,
+                    in -> new Expire(in.getText(), in.getInt(), in.getText(), in.getInt(), in.getLong()));
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *  family    key                                    value
  *  ROWS      topic id 4, queue id 4, offset 8       the message in the wire layout, with both its offsets
  *  ROW_KEYS  topic id 4, 'k', key (UTF-8)           see Slot
- *            topic id 4, 'e', expiry 8, key         offset 8; for each value with a time to live
+ *            topic id 4, 'e', expiry 8, key         empty; for each value with a time to live
  *            topic id 4, 't', queue id 4, offset 8  key; for each tombstone
  *            topic id 4, 'q', queue id 4            see QueueFigures
  * </pre>

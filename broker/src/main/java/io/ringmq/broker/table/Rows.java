@@ -171,10 +171,7 @@ public final class Rows implements StatePart, Compaction {
         if (slot.tombstone()) {
             batch.put(Family.ROW_KEYS, RowKeys.tombstone(topicId, queue.id, slot.offset()), key);
         } else if (slot.expiresMs() != 0) {
-            batch.put(
-                    Family.ROW_KEYS,
-                    RowKeys.expiry(topicId, slot.expiresMs(), key),
-                    StateKeys.longBytes(slot.offset()));
+            batch.put(Family.ROW_KEYS, RowKeys.expiry(topicId, slot.expiresMs(), key), new byte[0]);
             expiriesOfRun.merge(queue.topic(), slot.expiresMs(), Math::min);
         }
         change(queue, queue.applied.counting(slot, 1));
@@ -235,7 +232,8 @@ public final class Rows implements StatePart, Compaction {
             return new Skipped();
         }
         Slot slot = slot(RowKeys.slot(expiry.topicId(), StateKeys.name(expiry.key())));
-        return slot.expiresMs() != 0 && slot.offset() == expiry.offset() ? new Applied(true) : new Skipped();
+        boolean same = slot.queueId() == expiry.queueId() && slot.offset() == expiry.offset();
+        return same && slot.expiresMs() != 0 ? new Applied(true) : new Skipped();
     }
 
     private ApplyResult mark(RowCommand.Mark mark) {

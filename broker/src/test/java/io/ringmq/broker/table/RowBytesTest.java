@@ -43,7 +43,8 @@ class RowBytesTest {
                         List.of(new StepCommand.Condition("t", -1, "k", 4)),
                         List.of(new Step.Progress("g", "u", 5, 6, 7)),
                         new StepCommand.Numbers(new ProducerId(8, 9), 11, 10)));
-        assertBytes(82, "01 000174 00000002 00016b 0000000000000003", new RowCommand.Expire("t", 2, "k", 3));
+        assertBytes(
+                82, "01 000174 00000002 00016b 00000004 0000000000000003", new RowCommand.Expire("t", 2, "k", 4, 3));
         assertBytes(
                 83,
                 "01 000174 00000002 00000003 0000000000000004 0000000000000005",

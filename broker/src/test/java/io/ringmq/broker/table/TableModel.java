@@ -120,6 +120,7 @@ final class TableModel {
         Held held = table.rows.get(expiry.key());
         if (table.id != expiry.topicId()
                 || held == null
+                || held.change.queueId != expiry.queueId()
                 || held.offset != expiry.offset()
                 || held.change.expiresMs == 0) {
             return false;

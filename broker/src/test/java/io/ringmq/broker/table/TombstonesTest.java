@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.state.WireMessages;
 import io.ringmq.broker.step.Step;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.RowProperties;
@@ -126,6 +129,17 @@ class TombstonesTest {
         assertEquals(2, from(0).endOffset());
         ring.timer.advance(4_000);
         assertEquals(1, rows().tombstones());
+    }
+
+    @Test
+    void anExpirySparesAValueAtTheSameOffsetOfAnotherQueue() {
+        ring.propose(Records.putTopic(TopicConfig.of("wide", 2).withCompacted(true), false));
+        long nowMs = ring.timer.millis();
+        ring.propose(Records.message(WireMessages.message("wide", 0, nowMs, "KEYS\1k\2TTL_MS\0011000\2")));
+        ring.beforeNextProposal(() ->
+                ring.propose(Records.message(WireMessages.message("wide", 1, nowMs, "KEYS\1k\2TTL_MS\0019000\2"))));
+        ring.timer.advance(2_000);
+        assertEquals(0, rows().tombstones());
     }
 
     @Test
