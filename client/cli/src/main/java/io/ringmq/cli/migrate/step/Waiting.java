@@ -121,7 +121,9 @@ final class Waiting {
         }
         long timed = Math.max(total, timersSeen) - popRecordsSeen;
         add(Kind.TIMED, timed, Instant.ofEpochMilli(Math.max(lastDueMs, nowMs)));
-        add(Kind.POPS, checkpointsSeen, null);
+        // By another clock, records that the broker has delivered look as if they waited. They must not hide one that
+        // does.
+        add(Kind.POPS, popRecordsSeen > 0 ? Math.max(1, checkpointsSeen) : 0, null);
     }
 
     private void see(WireMessage message) {

@@ -97,6 +97,14 @@ class StatusTest {
     }
 
     @Test
+    void aTimerIsNotOverlookedWhenTheBrokersClockIsAhead() {
+        timer(Twins.START_MS + 900_000, "t", "x");
+        IntStream.range(0, 300).forEach(number -> timer(Twins.START_MS + 60_000, REVIVE, "ack"));
+        old.figures.put("timerCongestNum", "1");
+        assertEquals(1, finish(Choices.NONE).size());
+    }
+
+    @Test
     void aHalfMessageCountsUntilTheBrokerIsPastIt() {
         old.store(TopicNames.HALF, 0, "m", Map.of());
         assertEquals(List.of("open transactions 1"), finish(Choices.NONE));
