@@ -26,8 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * The requests about tables. Every read passes a read barrier. Keys are read on the leader, by whose clock they expire; changes and
- * figures on any replica.
+ * The requests about tables. Every read passes a read barrier. Keys are read on the leader; changes and figures on any replica.
  */
 public final class KvFeature implements Feature.Arrivals {
     /** Of a request that a follower passes on. */
@@ -57,7 +56,7 @@ public final class KvFeature implements Feature.Arrivals {
         this.rights = rights;
         this.relay = relay;
         this.runtime = runtime;
-        reads = new TableReads(relay.ringName(), view, rows, proposals.levels(), runtime.clock());
+        reads = new TableReads(relay.ringName(), view, rows, proposals.levels());
         changes = new ChangesHandler(proposals, new TableChanges(reads, view, stored), waiting, runtime);
     }
 

@@ -18,7 +18,6 @@ import io.ringmq.remoting.body.TableBodies.TableInfo;
 import io.ringmq.remoting.body.TableBodies.TableList;
 import io.ringmq.remoting.message.WireMessage;
 import java.nio.ByteBuffer;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,15 +36,12 @@ final class TableReads {
     private final RingView view;
     private final RowView rows;
     private final Levels levels;
-    private final Clock clock;
 
-    /** @param clock by which keys have expired */
-    TableReads(String ringName, RingView view, RowView rows, Levels levels, Clock clock) {
+    TableReads(String ringName, RingView view, RowView rows, Levels levels) {
         this.ringBits = (long) (ringName.hashCode() & Integer.MAX_VALUE) << Integer.SIZE;
         this.view = view;
         this.rows = rows;
         this.levels = levels;
-        this.clock = clock;
     }
 
     /** What clients know a table by. Each ring numbers its own topics, and a table may be made again in another one. */
@@ -56,7 +52,7 @@ final class TableReads {
     Page get(String table, String key) {
         RowLimits.requireKey(key);
         var unused = readable(table);
-        RowPage page = rows.page(table, key, clock.millis());
+        RowPage page = rows.page(table, key);
         return new Page(
                 idOf(page.tableId()),
                 page.endOffset(),
@@ -71,7 +67,7 @@ final class TableReads {
         requireKeyOrEmpty(after);
         int most = bounded(limit);
         var unused = readable(table);
-        RowPage page = rows.range(table, prefix, after.isEmpty() ? null : after, most, PAGE_BYTES, clock.millis());
+        RowPage page = rows.range(table, prefix, after.isEmpty() ? null : after, most, PAGE_BYTES);
         return new Page(
                 idOf(page.tableId()),
                 page.endOffset(),

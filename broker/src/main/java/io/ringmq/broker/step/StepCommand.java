@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The result is {@link ApplyResult.Applied} if the messages follow; else {@link Repeated}, {@link Conflicting} or
  * {@link ApplyResult.Rejected}.
  *
- * @param timeMs the leader's time, at which keys have expired or not
+ * @param timeMs the leader's time, at which the step has used its producer
  * @param conditions one for each write
  */
 public record StepCommand(

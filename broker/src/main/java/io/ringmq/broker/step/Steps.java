@@ -191,8 +191,7 @@ public final class Steps implements StatePart {
             if (condition.tableId() != Step.Write.ANY_TABLE && condition.tableId() != table.id()) {
                 return false;
             }
-            if (condition.expectedVersion() != Step.Write.ANY
-                    && condition.expectedVersion() != version(step, condition)) {
+            if (condition.expectedVersion() != Step.Write.ANY && condition.expectedVersion() != version(condition)) {
                 return false;
             }
         }
@@ -205,9 +204,9 @@ public final class Steps implements StatePart {
         return true;
     }
 
-    private long version(StepCommand step, StepCommand.Condition condition) {
+    private long version(StepCommand.Condition condition) {
         Topic table = shared.find(condition.table());
-        return table == null ? 0 : rows.version(table, condition.key(), step.timeMs());
+        return table == null ? 0 : rows.version(table, condition.key());
     }
 
     private long committed(Step.Progress progress) {
@@ -216,9 +215,7 @@ public final class Steps implements StatePart {
 
     private ApplyResult conflict(StepCommand step) {
         return new StepCommand.Conflicting(new StepResult.Conflict(
-                step.conditions().stream()
-                        .map(condition -> version(step, condition))
-                        .toList(),
+                step.conditions().stream().map(condition -> version(condition)).toList(),
                 step.progress().stream().map(this::committed).toList()));
     }
 }

@@ -35,7 +35,7 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
         return nextMs;
     }
 
-    /** The topic that has waited longest comes first, so one with many such keys holds up no other for good. */
+    /** Topics share a round, so one with many such keys holds up no lease of another. Who has waited longest comes first. */
     @Override
     public DeadlineScheduler.Round look(long nowMs) {
         List<ProposedRecord> records = new ArrayList<>();
@@ -50,7 +50,8 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
                 .toList();
         for (int i = 0; i < waiting.size() && records.size() < 2 * MAX_KEYS; i++) {
             TopicRows topic = waiting.get(i).topic;
-            due(topic, nowMs, MAX_KEYS - records.size() / 2).forEach(key -> add(records, topic, key, nowMs));
+            int share = Math.max(1, (MAX_KEYS - records.size() / 2) / (waiting.size() - i));
+            due(topic, nowMs, share).forEach(key -> add(records, topic, key, nowMs));
         }
         nextMs =
                 view.topics().stream().mapToLong(TopicRows::expiresFromMs).min().orElse(TopicRows.NEVER);
@@ -82,7 +83,7 @@ final class ExpiredKeys implements DeadlineScheduler.Source {
     private void add(List<ProposedRecord> records, TopicRows topic, String key, long nowMs) {
         byte[] stored = view.store().get(Family.ROW_KEYS, RowKeys.slot(topic.id(), StateKeys.name(key)));
         Slot slot = stored == null ? null : Slot.decode(stored);
-        if (slot != null && !slot.tombstone() && !slot.isLive(nowMs)) {
+        if (slot != null && slot.isDue(nowMs)) {
             records.add(new RowCommand.Expire(topic.name(), topic.id(), key, slot.queueId(), slot.offset()).toRecord());
             records.add(messages.expired(topic.name(), slot.queueId(), key));
         }

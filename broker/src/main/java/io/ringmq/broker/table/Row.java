@@ -11,7 +11,7 @@ import java.util.Objects;
  * The last message of a key.
  *
  * @param tombstone whether it deletes the key
- * @param expiresMs when the key expires, 0 if it never does
+ * @param expiresMs from when on the leader deletes the key, 0 if it never does
  * @param message in the wire layout with both its offsets, from position 0; the reader's own copy
  */
 public record Row(String key, int queueId, long offset, boolean tombstone, long expiresMs, ByteBuffer message) {
@@ -32,11 +32,6 @@ public record Row(String key, int queueId, long offset, boolean tombstone, long 
     /** In a table: rises with every write of the key, and is never 0, which stands for an absent key. */
     public long version() {
         return offset + 1;
-    }
-
-    /** Whether the key has this value at a time. */
-    public boolean isLive(long nowMs) {
-        return !tombstone && (expiresMs == 0 || nowMs < expiresMs);
     }
 
     /** Where the message lies in the log, or did. */

@@ -34,10 +34,9 @@ public record RowEntries(RowView rows) implements RowSource {
         return gathered.entries.isEmpty() ? null : gathered.entries.get(0);
     }
 
-    /** Without regard to a time to live, which ends for a reader of queues with the tombstone. */
     @Override
     public @Nullable QueueEntry ofKey(String topic, String key) {
-        Row row = rows.get(topic, key, 0);
+        Row row = rows.get(topic, key);
         return row == null ? null : entry(row);
     }
 

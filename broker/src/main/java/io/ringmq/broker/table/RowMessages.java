@@ -56,7 +56,7 @@ public final class RowMessages {
         return records.plain(message);
     }
 
-    /** The time by which keys expire. */
+    /** The time that messages are stored with. */
     public long nowMs() {
         return records.nowMs();
     }

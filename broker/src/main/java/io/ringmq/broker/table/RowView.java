@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * reads the store unless it says otherwise, and passes no read barrier.
  */
 public final class RowView {
-    /** Deleted and expired keys that one page of a range passes over. */
+    /** Deleted keys that one page of a range passes over. */
     static final int MAX_DEAD_KEYS = 10_000;
 
     private final StateStore store;
@@ -35,22 +35,22 @@ public final class RowView {
     }
 
     /**
-     * The value of a key; null if it is absent, deleted, or expired at that time.
+     * The value of a key; null if it is absent or deleted.
      *
      * @throws RefusedException UNKNOWN_TOPIC, or INVALID if the topic is not compacted
      */
-    public @Nullable Row get(String topic, String key, long nowMs) {
-        RowPage page = page(topic, key, nowMs);
+    public @Nullable Row get(String topic, String key) {
+        RowPage page = page(topic, key);
         return page.rows().isEmpty() ? null : page.rows().get(0);
     }
 
     /** As {@link #get}, with the figures of that moment. */
-    public RowPage page(String topic, String key, long nowMs) {
+    public RowPage page(String topic, String key) {
         try (FrozenState state = store.freeze()) {
             int topicId = idOf(topic);
             byte[] stored = state.get(Family.ROW_KEYS, RowKeys.slot(topicId, StateKeys.name(key)));
             Slot slot = stored == null ? null : Slot.decode(stored);
-            List<Row> rows = slot == null || !slot.isLive(nowMs) ? List.of() : List.of(row(state, topicId, slot));
+            List<Row> rows = slot == null || slot.tombstone() ? List.of() : List.of(row(state, topicId, slot));
             return pageOf(state, topicId, 0, rows, false, key);
         }
     }
@@ -79,11 +79,10 @@ public final class RowView {
      * @param maxRows at least 1
      * @param maxBytes exceeded only by a page of one row
      */
-    public RowPage range(
-            String topic, String prefix, @Nullable String afterKey, int maxRows, int maxBytes, long nowMs) {
+    public RowPage range(String topic, String prefix, @Nullable String afterKey, int maxRows, int maxBytes) {
         try (FrozenState state = store.freeze()) {
             int topicId = idOf(topic);
-            LiveSlots live = new LiveSlots(new Room(maxRows, maxBytes), nowMs);
+            LiveSlots live = new LiveSlots(new Room(maxRows, maxBytes));
             state.scan(Family.ROW_KEYS, RowKeys.slots(topicId, prefix, afterKey), live);
             List<Row> rows =
                     live.slots.stream().map(slot -> row(state, topicId, slot)).toList();
@@ -92,7 +91,7 @@ public final class RowView {
     }
 
     /**
-     * The rows of a queue from one offset up to another, exclusive; with tombstones and expired values. Bounds and refusals are
+     * The rows of a queue from one offset up to another, exclusive; with tombstones. Bounds and refusals are
      * those of {@link #range}.
      */
     public RowPage from(String topic, int queueId, long fromOffset, long toOffset, int maxRows, int maxBytes) {
@@ -228,21 +227,19 @@ public final class RowView {
 
     private static final class LiveSlots implements StateStore.Visitor {
         private final Room room;
-        private final long nowMs;
         private int dead;
         final List<Slot> slots = new ArrayList<>();
         byte @Nullable [] last;
         boolean more;
 
-        LiveSlots(Room room, long nowMs) {
+        LiveSlots(Room room) {
             this.room = room;
-            this.nowMs = nowMs;
         }
 
         @Override
         public boolean visit(byte[] key, byte[] value) {
             Slot slot = Slot.decode(value);
-            boolean live = slot.isLive(nowMs);
+            boolean live = !slot.tombstone();
             more = live ? !room.takes(slot.bytes()) : ++dead > MAX_DEAD_KEYS;
             if (more) {
                 return false;

@@ -121,10 +121,10 @@ public final class Rows implements StatePart, Compaction {
         tombstoneListener = listener;
     }
 
-    /** The version of a key as applied; 0 if it is absent, deleted, or expired at that time. */
-    public long version(Topic topic, String key, long nowMs) {
+    /** The version of a key as applied; 0 if it is absent or deleted. */
+    public long version(Topic topic, String key) {
         Slot slot = slot(RowKeys.slot(topic.id(), StateKeys.name(key)));
-        return slot.isLive(nowMs) ? slot.offset() + 1 : 0;
+        return slot.tombstone() ? 0 : slot.offset() + 1;
     }
 
     private Slot slot(byte[] slotKey) {

@@ -12,8 +12,9 @@ import java.nio.ByteBuffer;
  * @param expiresMs 0 if it never expires, as no tombstone does
  */
 record Slot(int queueId, long offset, long bytes, boolean tombstone, long expiresMs) {
-    boolean isLive(long nowMs) {
-        return !tombstone && (expiresMs == 0 || nowMs < expiresMs);
+    /** Whether it is time for the tombstone. Until that is applied the key has its value, whatever any clock says. */
+    boolean isDue(long nowMs) {
+        return expiresMs != 0 && expiresMs <= nowMs;
     }
 
     byte[] encode() {

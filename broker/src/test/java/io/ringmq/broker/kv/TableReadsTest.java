@@ -55,8 +55,17 @@ class TableReadsTest {
         assertEquals(
                 ring.timer.millis() + 5_000,
                 page(get("t", "lease")).rows().get(0).expiresMs());
-        ring.setForwardMs = 5_001;
+        ring.timer.advance(5_000);
         assertEquals(List.of(), rows(get("t", "lease")));
+    }
+
+    @Test
+    void aKeyThatWasReadAsExpiredDoesNotComeBackUnderASlowerClock() {
+        write(ring, put("t", "lease", "mine", 0, 5_000));
+        ring.setForwardMs = 6_000;
+        List<String> byFastClock = rows(get("t", "lease"));
+        ring.setForwardMs = 0;
+        assertEquals(byFastClock, rows(get("t", "lease")));
     }
 
     @Test

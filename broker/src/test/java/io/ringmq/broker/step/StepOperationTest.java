@@ -137,16 +137,24 @@ class StepOperationTest {
     }
 
     @Test
-    void anExpiredKeyIsAbsentBeforeItsTombstoneIsWritten() {
+    void aKeyExpiresWithItsTombstoneAndAtNoOtherMoment() {
         commit(ring, put("a", "lock", "one", 0, 1_000));
-        ring.setForwardMs = 1_000;
+        // The clock passes the end of the lease while its renewal is on the way into the log.
+        ring.beforeNextProposal(() -> {
+            ring.setForwardMs = 1_000;
+            assertEquals("one", value(ring, "a", "lock"));
+        });
+        assertEquals(List.of(2L), commit(ring, put("a", "lock", "renewed", 1, 1_000)));
+        assertEquals(
+                new StepResult.Conflict(List.of(2L), List.of()),
+                run(ring, step(write(Step.Kind.CHECK, "a", "lock", 0))).result());
+
+        ring.timer.advance(1_000);
         assertNull(value(ring, "a", "lock"));
         assertEquals(
                 new StepResult.Conflict(List.of(0L), List.of()),
-                run(ring, step(put("a", "lock", "renewed", 1, 1_000))).result());
-        assertEquals(List.of(2L), commit(ring, put("a", "lock", "two", 0, 0)));
-        ring.timer.advance(5_000);
-        assertEquals("two", value(ring, "a", "lock"));
+                run(ring, step(put("a", "lock", "late", 2, 1_000))).result());
+        assertEquals(List.of(4L), commit(ring, put("a", "lock", "two", 0, 0)));
     }
 
     private void assertRefused(Reason reason, String cause, Step step) {

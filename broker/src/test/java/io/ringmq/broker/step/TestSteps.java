@@ -72,7 +72,7 @@ public final class TestSteps {
 
     /** The value of a key now, null if it has none. */
     public static @Nullable String value(TestRing ring, String table, String key) {
-        Row row = ring.parts().rows().view().get(table, key, ring.timer.millis() + ring.setForwardMs);
+        Row row = ring.parts().rows().view().get(table, key);
         return row == null ? null : TestRing.text(row.decoded());
     }
 }

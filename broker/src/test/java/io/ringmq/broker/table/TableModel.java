@@ -87,12 +87,9 @@ final class TableModel {
         return queue.size() - 1L;
     }
 
-    long version(String table, String key, long nowMs) {
+    long version(String table, String key) {
         Held held = table(table).rows.get(key);
-        boolean absent = held == null
-                || held.change.value == null
-                || (held.change.expiresMs != 0 && held.change.expiresMs <= nowMs);
-        return held == null || absent ? 0 : held.offset + 1;
+        return held == null || held.change.value == null ? 0 : held.offset + 1;
     }
 
     /** The offsets of the changes and of one message to the outbox; nothing for a conflict. */
@@ -101,7 +98,7 @@ final class TableModel {
         return outcomes.computeIfAbsent(number, first -> {
             boolean holds = step.conditions().stream()
                             .allMatch(one -> one.expectedVersion() < 0
-                                    || one.expectedVersion() == version(one.table(), one.key(), step.timeMs()))
+                                    || one.expectedVersion() == version(one.table(), one.key()))
                     && step.progress().stream().allMatch(one -> committed < 0 || committed == one.expectedOffset());
             if (!holds) {
                 return Optional.empty();

@@ -158,14 +158,9 @@ final class TableReplica implements AutoCloseable {
         RowPage page = null;
         while (page == null || page.more()) {
             page = rows().range(
-                            name,
-                            "",
-                            page == null ? null : page.lastKey(),
-                            1 + random.nextInt(4),
-                            random.nextInt(900),
-                            0);
+                            name, "", page == null ? null : page.lastKey(), 1 + random.nextInt(4), random.nextInt(900));
             for (Row row : page.rows()) {
-                assertEquals(row, rows().get(name, row.key(), 0));
+                assertEquals(row, rows().get(name, row.key()));
                 found.add(describe(row));
             }
         }

@@ -292,8 +292,7 @@ class TableSimulationTest {
             List<TableModel.Change> changes = new ArrayList<>();
             for (int key = random.nextInt(KEYS); key < KEYS; key += 1 + random.nextInt(KEYS)) {
                 String table = TOPICS.get(random.nextInt(2));
-                long version = any(
-                        List.of(Step.Write.ANY, Step.Write.ABSENT, model.version(table, "k" + key, clock.millis())));
+                long version = any(List.of(Step.Write.ANY, Step.Write.ABSENT, model.version(table, "k" + key)));
                 conditions.add(new StepCommand.Condition(table, Step.Write.ANY_TABLE, "k" + key, version));
                 if (random.nextInt(5) > 0) {
                     changes.add(change(table, 0, "k" + key));

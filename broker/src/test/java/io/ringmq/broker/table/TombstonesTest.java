@@ -121,6 +121,23 @@ class TombstonesTest {
     }
 
     @Test
+    void manyExpiredKeysHoldUpNoLeaseOfAnotherTable() {
+        createTable(ring, "locks");
+        for (int i = 0; i <= 2 * ExpiredKeys.MAX_KEYS; i++) {
+            commit(ring, put("t", "k" + i, "v", Step.Write.ANY, 1_000));
+        }
+        commit(ring, put("locks", "lease", "v", Step.Write.ANY, 2_000));
+        ring.setForwardMs = 2_000;
+        ring.timer.advance(1_000);
+        Row ofLease = rows().from("locks", 0, 0, 2, 1, 1).rows().get(0);
+        Row ofFirstRound = from(0).rows().get(0);
+        assertTrue(ofLease.tombstone() && ofFirstRound.tombstone());
+        Row ofSecondRound =
+                from(ofFirstRound.offset() + ExpiredKeys.MAX_KEYS).rows().get(0);
+        assertTrue(ofLease.physicalOffset() < ofSecondRound.physicalOffset());
+    }
+
+    @Test
     void aRenewalThatOvertakesTheExpiryKeepsItsKey() {
         commit(ring, put("t", "lease", "one", Step.Write.ANY, 1_000));
         ring.beforeNextProposal(() -> commit(ring, put("t", "lease", "two", Step.Write.ANY, 5_000)));
@@ -152,10 +169,10 @@ class TombstonesTest {
                             .toArray(Step.Write[]::new));
         }
         commit(ring, put("t", "p", "v"), put("t", "p/z", "v"), put("t", "q", "v"));
-        long laterMs = ring.timer.millis() + 1;
-        RowPage first = rows().range("t", "p/", "a", 10, 1 << 20, laterMs);
+        ring.timer.advance(10);
+        RowPage first = rows().range("t", "p/", "a", 10, 1 << 20);
         assertTrue(first.rows().isEmpty() && first.more());
-        RowPage second = rows().range("t", "p/", first.lastKey(), 10, 1 << 20, laterMs);
+        RowPage second = rows().range("t", "p/", first.lastKey(), 10, 1 << 20);
         assertEquals(List.of("p/z"), second.rows().stream().map(Row::key).toList());
         assertFalse(second.more());
     }
