@@ -26,6 +26,12 @@ public final class GroupProgress {
 
     private volatile long rewindsDone;
 
+    private final AtomicLong resetsSeen = new AtomicLong();
+    private final AtomicLong marks = new AtomicLong();
+
+    /** The number of the latest mark that a step has stored. */
+    private volatile long storedMark;
+
     /** How far a step moves the group in a queue. */
     public record Move(long from, long to) {}
 
@@ -34,8 +40,14 @@ public final class GroupProgress {
         this.readAhead = readAhead;
     }
 
+    /** After a reset of the group the positions do not tell what was polled, so it counts as a step that has failed. */
     Mark mark() {
-        return new Mark(rewindsDone, readAhead.positions());
+        Mark mark = new Mark(rewindsDone, readAhead.positions());
+        long resets = readAhead.resets();
+        if (resetsSeen.getAndSet(resets) != resets) {
+            rewind();
+        }
+        return mark;
     }
 
     void rewind() {
@@ -62,6 +74,7 @@ public final class GroupProgress {
 
     /** The positions of a reader at one moment. */
     public final class Mark {
+        private final long number = marks.incrementAndGet();
         private final long rewinds;
         private final Map<MessageQueue, Long> positions;
 
@@ -83,7 +96,7 @@ public final class GroupProgress {
          * Begins the step, which has to {@link #end}.
          *
          * @return the queues in which the reader has moved; null if it has gone back since, or is about to
-         * @throws IllegalStateException if another step of the reader is under way
+         * @throws IllegalStateException if another step of the reader is under way, or has stored a later mark
          */
         public @Nullable Map<MessageQueue, Move> begin() {
             if (!stepping.compareAndSet(false, true)) {
@@ -99,6 +112,11 @@ public final class GroupProgress {
                     moves.put(queue, new Move(known(queue), position));
                 }
             });
+            if (number < storedMark && !moves.isEmpty()) {
+                stepping.set(false);
+                throw new IllegalStateException(
+                        "another step has stored later progress of this reader; commit steps in the order in which they took the progress");
+            }
             return moves;
         }
 
@@ -106,6 +124,7 @@ public final class GroupProgress {
         public void end(boolean committed) {
             if (committed) {
                 requests.known().putAll(positions);
+                storedMark = Math.max(storedMark, number);
             } else {
                 rewind();
             }

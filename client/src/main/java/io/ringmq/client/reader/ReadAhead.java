@@ -76,6 +76,7 @@ final class ReadAhead {
 
     private @Nullable RuntimeException refusal;
     private long moves;
+    private long resets;
     private boolean closed;
 
     /** Most that is read ahead of all queues together. */
@@ -133,6 +134,11 @@ final class ReadAhead {
     /** How often a ring has moved a queue, after a reset of the group or when the topic was made anew. */
     synchronized long moves() {
         return moves;
+    }
+
+    /** How many of the {@link #moves} were resets of the group. */
+    synchronized long resets() {
+        return resets;
     }
 
     synchronized long usedBytes() {
@@ -323,6 +329,7 @@ final class ReadAhead {
             cursor.moveTo(to);
         } else if (requests.hasGroup()) {
             LOG.info("the group's offset in {} was reset to {}", cursor.queue(), to);
+            resets++;
             moves++;
             cursor.moveTo(to);
         }

@@ -90,8 +90,8 @@ public final class Step {
     }
 
     /**
-     * As {@link #commit}, without waiting. A reader's progress can be in one step at a time. The result is completed on an I/O thread,
-     * which must not block.
+     * As {@link #commit}, without waiting. A reader's progress can be in one step at a time, in the order in which
+     * the steps took it. The result is completed on an I/O thread, which must not block.
      */
     public CompletableFuture<StepResult> commitAsync() {
         if (used) {
@@ -117,8 +117,9 @@ public final class Step {
     private CompletableFuture<StepResult> withProgress(
             GroupProgress.Mark reader, @Nullable Map<MessageQueue, GroupProgress.Move> moves) {
         if (moves == null) {
-            return CompletableFuture.failedFuture(new ConflictException(
-                    "the reader goes back to its group's offsets, since an earlier step has failed; poll again"));
+            return CompletableFuture.failedFuture(
+                    new ConflictException(
+                            "the reader goes back to its group's offsets, since an earlier step has failed or they were reset; poll again"));
         }
         requireRoom(moves.size(), "queues with progress");
         List<StepBody.Progress> progress = new ArrayList<>();

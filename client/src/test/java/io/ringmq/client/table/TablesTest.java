@@ -19,6 +19,7 @@ import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.StepBody;
 import io.ringmq.remoting.body.TableBodies;
+import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.SequenceFields;
 import io.ringmq.remoting.header.TableHeaders.ConflictHeader;
 import io.ringmq.remoting.protocol.Command;
@@ -202,13 +203,7 @@ class TablesTest {
         List.of("0", "1", "2", "3").forEach(body -> broker.store(body, null));
         broker.commit(1);
         node.on(STEP, inTurn(COMMITTED, CONFLICT, COMMITTED));
-        try (Reader reader = Reader.builder()
-                .nameservers(nameserver.address())
-                .topic("in")
-                .group("g")
-                .startAt(StartPosition.EARLIEST)
-                .timeout(LONG)
-                .open()) {
+        try (Reader reader = reader()) {
             assertEquals("1", reader.poll(1, LONG).get(0).text());
             step().progress(reader).commit();
             broker.commit(2);
@@ -231,6 +226,57 @@ class TablesTest {
                                 StepBody.decode(request.body()).progress().get(0))
                         .map(progress -> progress.from() + "-" + progress.to())
                         .toList());
+    }
+
+    private Reader reader() {
+        return Reader.builder()
+                .nameservers(nameserver.address())
+                .topic("in")
+                .group("g")
+                .startAt(StartPosition.EARLIEST)
+                .timeout(LONG)
+                .open();
+    }
+
+    @Test
+    void whatWasPolledBeforeAResetIsNotCommittedWithoutItsProgress() throws Exception {
+        broker.store("0", null);
+        broker.commit(0);
+        node.on(STEP, COMMITTED);
+        CompletableFuture<Runnable> reset = new CompletableFuture<>();
+        broker.beforePull((request, responder, header) -> header.queueOffset() == 1
+                && reset.complete(() -> responder.reply(request.reply(ResponseCode.PULL_OFFSET_MOVED, null)
+                        .withHeader(new PullMessageResponseHeader(0, 0, 0, 1)))));
+        try (Reader reader = reader()) {
+            assertEquals("0", reader.poll(1, LONG).get(0).text());
+            Runnable answer = reset.get();
+            CompletableFuture<Boolean> moved = new CompletableFuture<>();
+            broker.beforePull((request, responder, header) -> {
+                moved.complete(true);
+                return false;
+            });
+            answer.run();
+            assertTrue(moved.get());
+            assertFails(ConflictException.class, "poll again", step().progress(reader)::commit);
+
+            assertEquals("0", reader.poll(1, LONG).get(0).text());
+            step().progress(reader).commit();
+        }
+        assertEquals(1, node.requests(STEP).size());
+    }
+
+    @Test
+    void aStepThatWasOvertakenDoesNotMoveTheGroupBack() {
+        List.of("0", "1").forEach(body -> broker.store(body, null));
+        node.on(STEP, COMMITTED);
+        try (Reader reader = reader()) {
+            assertEquals("0", reader.poll(1, LONG).get(0).text());
+            Step first = step().progress(reader);
+            assertEquals("1", reader.poll(1, LONG).get(0).text());
+            step().progress(reader).commit();
+            assertFails(IllegalStateException.class, "in the order", first::commit);
+        }
+        assertEquals(1, node.requests(STEP).size());
     }
 
     @Test
