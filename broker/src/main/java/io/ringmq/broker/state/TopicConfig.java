@@ -45,9 +45,9 @@ public record TopicConfig(
     public static final String MESSAGE_TYPE = "message.type";
 
     /** Attribute that asks for a compacted topic, with the value {@link #COMPACTION}. */
-    public static final String CLEANUP_POLICY = "cleanup.policy";
+    public static final String CLEANUP_POLICY = TopicBodies.TopicConfig.CLEANUP_POLICY;
 
-    public static final String COMPACTION = "COMPACTION";
+    public static final String COMPACTION = TopicBodies.TopicConfig.COMPACTION;
 
     /** Attribute of compacted topics: for how many milliseconds a tombstone stays after it has left the log. */
     public static final String DELETE_RETENTION_MS = "delete.retention.ms";
@@ -103,7 +103,7 @@ public record TopicConfig(
 
     /** Whether its attributes ask for compaction, in any case of letters, as RocketMQ reads them. */
     public boolean asksForCompaction() {
-        return COMPACTION.equalsIgnoreCase(attributes.get(CLEANUP_POLICY));
+        return TopicBodies.TopicConfig.asksForCompaction(attributes);
     }
 
     /** Whether it is compacted and has one queue, so that the offsets of its messages are versions of their keys. */

@@ -85,9 +85,10 @@ public final class Topics {
 
     /**
      * Creates a topic in every ring that lacks it, with the settings that it has in the others, if any. Producers find it as soon
-     * as this returns.
+     * as this returns. A table or another compacted topic stays in its rings unless the options have its {@code cleanup.policy}:
+     * rings know nothing of each other's keys.
      *
-     * @return false if every ring had it
+     * @return false if no ring has got it
      * @throws AdminException {@link Reason#ALREADY_EXISTS} if it exists and contradicts an option; nothing is changed then
      */
     public boolean create(String topic, TopicOptions options) {
@@ -102,6 +103,11 @@ public final class Topics {
                 throw new AdminException(
                         Reason.ALREADY_EXISTS, "topic '" + topic + "' exists with other settings: " + settings);
             }
+        }
+        if (existing.stream().anyMatch(config -> TopicConfig.asksForCompaction(config.attributes()))
+                && !TopicConfig.asksForCompaction(options.applyTo(TopicSettings.of(TopicOptions.defaults(topic)))
+                        .attributes())) {
+            return false;
         }
         Command request = put(existing.isEmpty() ? TopicOptions.defaults(topic) : existing.get(0), options);
         return cluster.then(before, (ring, config) -> {

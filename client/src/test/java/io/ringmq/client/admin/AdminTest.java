@@ -168,6 +168,17 @@ class AdminTest {
     }
 
     @Test
+    void aTableStaysInItsRingUnlessCompactionIsAskedForEverywhere() {
+        east.topics.put(
+                "locks",
+                new TopicConfig("locks", 1, 1, 6, "SINGLE_TAG", 0, false, Map.of("cleanup.policy", "compaction")));
+        assertFalse(admin.topics().create("locks"));
+        assertEquals(Map.of(), west.topics);
+
+        assertTrue(admin.topics().create("locks", TopicOptions.none().withAttribute("cleanup.policy", "compaction")));
+    }
+
+    @Test
     void aChangeKeepsWhatItDoesNotName() {
         east.topics.put("orders", new TopicConfig("orders", 4, 2, 7, "MULTI_TAG", 1, true, Map.of("old", "1")));
         admin.topics()

@@ -36,8 +36,18 @@ public final class TopicBodies {
         /** Attribute of a read-only topic that still stores the sends of producers with older routes, as RocketMQ does. */
         public static final String LATE_SENDS = "late.sends";
 
+        /** Attribute that asks for a compacted topic, with the value {@link #COMPACTION}. */
+        public static final String CLEANUP_POLICY = "cleanup.policy";
+
+        public static final String COMPACTION = "COMPACTION";
+
         /** The only filter type that clients use. */
         public static final String SINGLE_TAG = "SINGLE_TAG";
+
+        /** Whether attributes ask for compaction, in any case of letters, as RocketMQ reads them. */
+        public static boolean asksForCompaction(Map<String, String> attributes) {
+            return COMPACTION.equalsIgnoreCase(attributes.get(CLEANUP_POLICY));
+        }
 
         /** A topic with as many queues for reading as for writing and no attributes. */
         public static TopicConfig of(String topicName, int queueNums, int perm) {

@@ -58,13 +58,20 @@ final class TopicActions {
         return Command.request(RequestCode.GET_TOPIC_CONFIG, new GetTopicConfigHeader(name));
     }
 
-    /** Rings that have the topic stay as they are, so a repetition completes a creation that did not reach all. */
+    /**
+     * Rings that have the topic stay as they are, so a repetition completes a creation that did not reach all. A table or another
+     * compacted topic is not extended: a plain topic of its name in another ring would take some of its writes.
+     */
     static Change create(Inquiry inquiry, Parameters given) {
         String name = given.topic("name");
         int queues = given.integer("queues", 1, MAX_QUEUES, DEFAULT_QUEUES);
         Command request = put(TopicConfig.of(name, queues, READ | WRITE), given);
         Map<String, Reply> rings = Change.ask(inquiry, Change.targets(inquiry, given), ring -> read(name));
-        if (rings.values().removeIf(Reply::succeeded) && rings.isEmpty()) {
+        boolean compacted = rings.values().stream()
+                .filter(Reply::succeeded)
+                .anyMatch(known -> TopicConfig.asksForCompaction(
+                        TopicConfig.decode(known.body()).attributes()));
+        if (compacted || (rings.values().removeIf(Reply::succeeded) && rings.isEmpty())) {
             throw ApiException.exists("topic", name);
         }
         return Change.after(inquiry, rings, none -> request);
