@@ -10,17 +10,17 @@ import java.util.concurrent.TimeUnit;
  * The connections of one event loop that have used up their time slice, each at most once. One of them resumes in each pass, so
  * the others wait for one slice, however many connections are busy. Confined to the loop.
  */
-final class Yielded {
+public final class Yielded {
     private final EventLoop loop;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean scheduled;
 
-    Yielded(EventLoop loop) {
+    public Yielded(EventLoop loop) {
         this.loop = loop;
     }
 
     /** Returns false, and never runs the task, if the loop has stopped. */
-    boolean add(Runnable resume) {
+    public boolean add(Runnable resume) {
         if (!schedule()) {
             return false;
         }

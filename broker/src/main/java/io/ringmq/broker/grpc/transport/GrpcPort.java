@@ -10,17 +10,20 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.ringmq.remoting.transport.ConnectionGate;
 import io.ringmq.remoting.transport.Entrance;
 import io.ringmq.remoting.transport.EventLoops;
 import io.ringmq.remoting.transport.ServerOptions;
 import io.ringmq.remoting.transport.ThrottledLog;
+import io.ringmq.remoting.transport.Yielded;
 import io.ringmq.server.http.Samples;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +66,7 @@ public final class GrpcPort implements AutoCloseable {
     private final Entrance entrance;
     private final PortMemory memory;
     private final Set<GrpcConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<EventLoop, Yielded> yielded = new ConcurrentHashMap<>();
     private final AtomicLong crowdedOut = new AtomicLong();
     private final AtomicLong slowReaders = new AtomicLong();
     private volatile Consumer<GrpcConnection> closed = connection -> {};
@@ -161,6 +165,8 @@ public final class GrpcPort implements AutoCloseable {
                 closed.accept(connection);
             });
             add.accept(tls.detector(log));
+            Yielded turns = yielded.computeIfAbsent(channel.eventLoop(), Yielded::new);
+            add.accept(new TimeSlice(turns, memory.requests(), uptimeMs));
             accepted.accept(connection);
             if (turnsAway) {
                 channel.close();

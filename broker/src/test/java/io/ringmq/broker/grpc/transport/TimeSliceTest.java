@@ -1,0 +1,206 @@
+package io.ringmq.broker.grpc.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import apache.rocketmq.v2.HeartbeatResponse;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import com.google.protobuf.MessageLite;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.ringmq.raft.Waiting;
+import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.ServerOptions;
+import io.ringmq.remoting.transport.Yielded;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Test;
+
+/** Time passes only by the work that a connection causes. */
+class TimeSliceTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final int FLOOD = 300;
+    private static final int GREEDY = 1;
+    private static final int MODEST = 2;
+
+    private final AtomicLong nowMs = new AtomicLong();
+    private final List<Integer> pieces = new ArrayList<>();
+
+    @Test
+    void aFloodOfOneConnectionDelaysAnotherByAFewSlices() throws IOException {
+        List<Integer> served = new CopyOnWriteArrayList<>();
+        int number = freePort();
+        try (EventLoops loops = new EventLoops("slices", 1);
+                GrpcPort port = new GrpcPort(
+                        new ServerOptions("127.0.0.1", number, 100, 1, 64 << 20, 120, 1, 1),
+                        loops,
+                        PortTls.of(null, Clock.systemUTC()),
+                        null,
+                        nowMs::get,
+                        256 << 20);
+                Socket greedy = new Socket();
+                Socket modest = new Socket()) {
+            Method method = heartbeats(who -> {
+                served.add(who);
+                nowMs.incrementAndGet();
+                if (served.size() == 2) {
+                    write(modest, call(Unpooled.buffer(), 3, MODEST));
+                }
+            });
+            port.start(MessagingServiceGrpc.SERVICE_NAME, List.of(method), closed -> {});
+            for (Socket socket : List.of(greedy, modest)) {
+                socket.setTcpNoDelay(true);
+                socket.connect(new InetSocketAddress(LOOPBACK, number));
+            }
+            write(modest, call(opening(), 1, MODEST));
+            Waiting.until("the first call is served", () -> served.size() == 1);
+            ByteBuf flood = opening();
+            for (int i = 0; i < FLOOD; i++) {
+                call(flood, 2 * i + 1, GREEDY);
+            }
+
+            write(greedy, flood);
+
+            Waiting.until("all calls are served", () -> served.size() == FLOOD + 2);
+            int before = served.lastIndexOf(MODEST) - 1;
+            assertTrue(before <= 40, before + " calls of 1 ms were served first");
+        }
+    }
+
+    @Test
+    void framesAreFoundWhereverTheReadsEnd() {
+        EmbeddedChannel channel = channel(new Allowance(1 << 20), 0);
+        ByteBuf bytes = frame(frame(opening(), 0, 0, 1, new byte[300]), 0, 0, 1, new byte[1]);
+
+        for (int length : new int[] {25, 1, 9, 100}) {
+            channel.writeInbound(bytes.readRetainedSlice(length));
+        }
+        channel.writeInbound(bytes);
+
+        assertEquals(List.of(24, 1, 1, 7, 2, 100, 207, 10), pieces);
+        assertEquals(0, bytes.refCnt());
+    }
+
+    @Test
+    void whatWaitsIsCountedUntilItsConnectionCloses() {
+        Allowance memory = new Allowance(1 << 20);
+        EmbeddedChannel channel = channel(memory, TimeSlice.SLICE_MS);
+        ByteBuf bytes = opening();
+
+        channel.pipeline().fireChannelRead(bytes);
+
+        assertEquals(List.of(24), pieces);
+        assertFalse(channel.config().isAutoRead());
+        assertEquals(bytes.capacity(), memory.usedBytes());
+        channel.pipeline().fireChannelInactive();
+        assertEquals(0, memory.usedBytes());
+        assertEquals(0, bytes.refCnt());
+    }
+
+    @Test
+    void withoutMemoryNothingIsKeptAndReadingStillPauses() {
+        EmbeddedChannel channel = channel(new Allowance(0), TimeSlice.SLICE_MS);
+
+        channel.pipeline().fireChannelRead(opening());
+
+        assertEquals(List.of(24, 9), pieces);
+        assertFalse(channel.config().isAutoRead());
+        channel.runPendingTasks();
+        assertTrue(channel.config().isAutoRead());
+    }
+
+    private EmbeddedChannel channel(Allowance memory, long pieceMs) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.pipeline()
+                .addLast(new TimeSlice(new Yielded(channel.eventLoop()), memory, nowMs::get))
+                .addLast(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object piece) {
+                        pieces.add(((ByteBuf) piece).readableBytes());
+                        ((ByteBuf) piece).release();
+                        nowMs.addAndGet(pieceMs);
+                    }
+                });
+        return channel;
+    }
+
+    /** Its requests are one byte. */
+    private static Method heartbeats(IntConsumer work) {
+        MessageLite answer = HeartbeatResponse.getDefaultInstance();
+        return new Method(MessagingServiceGrpc.getHeartbeatMethod(), answer, 1, exchange -> new Method.Listener() {
+            @Override
+            public void received(byte[] request) {
+                work.accept(request[0]);
+                exchange.finish(List.of(answer));
+            }
+
+            @Override
+            public MessageLite refusal(Method.Trouble trouble, String text) {
+                return answer;
+            }
+        });
+    }
+
+    private static ByteBuf opening() {
+        ByteBuf preface = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
+        return frame(preface, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+    }
+
+    private static ByteBuf call(ByteBuf out, int stream, int request) {
+        String path = "/" + MessagingServiceGrpc.getHeartbeatMethod().getFullMethodName();
+        String headers = header(":method", "POST")
+                + header(":scheme", "http")
+                + header(":path", path)
+                + header("content-type", "application/grpc")
+                + header("te", "trailers");
+        frame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, headers.getBytes(StandardCharsets.UTF_8));
+        return frame(
+                out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, new byte[] {0, 0, 0, 0, 1, (byte) request});
+    }
+
+    /** A literal of HPACK. */
+    private static String header(String name, String value) {
+        return "\0" + (char) name.length() + name + (char) value.length() + value;
+    }
+
+    private static ByteBuf frame(ByteBuf out, int type, int flags, int stream, byte[] payload) {
+        return out.writeMedium(payload.length)
+                .writeByte(type)
+                .writeByte(flags)
+                .writeInt(stream)
+                .writeBytes(payload);
+    }
+
+    private static void write(Socket socket, ByteBuf bytes) {
+        try {
+            socket.getOutputStream().write(ByteBufUtil.getBytes(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
+            return socket.getLocalPort();
+        }
+    }
+}
