@@ -66,6 +66,11 @@ final class RingCall implements Call {
         return call.carrier().isCancelled() || !call.client().isOpen();
     }
 
+    /** Whether an operation that begins after a pause is likely to have an outcome while the client waits. */
+    boolean hasTimeForAttemptAfter(long pauseMs) {
+        return remainingMs() > pauseMs + MIN_ATTEMPT_MS && !isCancelled();
+    }
+
     /** Whether an answer may still reach the client, as it does after this node has sent the client away. */
     boolean canBeAnswered() {
         return !call.carrier().isCancelled()
@@ -123,7 +128,7 @@ final class RingCall implements Call {
             @Override
             public void refused(Refusal refusal) {
                 boolean passes = refusal.reason() == Reason.NOT_LEADER || refusal.reason() == Reason.UNAVAILABLE;
-                if (passes && remainingMs() > RETRY_MS + MIN_ATTEMPT_MS && !isCancelled()) {
+                if (passes && hasTimeForAttemptAfter(RETRY_MS)) {
                     Timer.Timeout unused = runtime.timer().after(RETRY_MS, again);
                 } else {
                     outcome.refused(refusal);

@@ -157,18 +157,24 @@ final class RingSends {
         Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
                 entries -> {
                     results.put(run.places, entries);
-                    if (runs.size() > 1 && (call.remainingMs() <= 0 || call.isCancelled())) {
-                        results.fail(places(runs.subList(1, runs.size())), OUT_OF_TIME);
-                    } else if (runs.size() > 1) {
+                    if (runs.size() > 1) {
                         // This is the thread that applies the log.
                         List<Run> rest = runs.subList(1, runs.size());
                         call.onWorker(
                                 Statuses.outcome(nothing -> {}, status -> results.fail(places(rest), status)),
-                                () -> send(rest));
+                                () -> sendInTime(rest));
                     }
                 },
                 status -> results.fail(places(runs), status));
         call.run(call.feature(SendFeature.class).send(), asSend(run), outcome.from(sent -> entries(run, sent)));
+    }
+
+    private void sendInTime(List<Run> runs) {
+        if (call.hasTimeForAttemptAfter(0)) {
+            send(runs);
+        } else {
+            results.fail(places(runs), OUT_OF_TIME);
+        }
     }
 
     private static List<Integer> places(List<Run> runs) {

@@ -1,0 +1,127 @@
+package io.ringmq.broker.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.SendResultEntry;
+import com.google.protobuf.ByteString;
+import io.ringmq.broker.access.GrpcGate.Signature;
+import io.ringmq.broker.feature.Outcome;
+import io.ringmq.broker.grpc.transport.Allowance;
+import io.ringmq.broker.grpc.transport.Carrier;
+import io.ringmq.broker.metrics.RequestMetrics;
+import io.ringmq.broker.ring.ServedRing;
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.remoting.protocol.Language;
+import io.ringmq.remoting.transport.Workers;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A request with four messages of one group, which are stored one after the other. Each takes a second. */
+class RingSendsTest {
+    /** A zlib stream of one byte. */
+    private static final ByteString ZLIB = ByteString.fromHex("789c4b040000620062");
+
+    private static final List<Code> TWO_STORED = List.of(Code.OK, Code.OK, Code.REQUEST_TIMEOUT, Code.REQUEST_TIMEOUT);
+
+    private final TestRing ring = new TestRing();
+    private final Workers workers = new Workers("test", 1, 16);
+
+    RingSendsTest() {
+        ring.createTopic("t", 1);
+    }
+
+    @AfterEach
+    void close() {
+        workers.close();
+    }
+
+    private long stored() {
+        return ring.view().maxOffset("t", 0);
+    }
+
+    @Test
+    void allAreStoredInTime() {
+        assertEquals(List.of(Code.OK, Code.OK, Code.OK, Code.OK), send(10_000, Carrier.NONE));
+        assertEquals(4, stored());
+    }
+
+    @Test
+    void noneIsBegunAfterTheDeadline() {
+        assertEquals(TWO_STORED, send(1_500, Carrier.NONE));
+        assertEquals(2, stored());
+    }
+
+    /** A follower would stop waiting for the leader, and could not tell whether it is stored. */
+    @Test
+    void noneIsBegunJustBeforeTheDeadline() {
+        assertEquals(TWO_STORED, send(2_001, Carrier.NONE));
+        assertEquals(2, stored());
+    }
+
+    @Test
+    void noneIsBegunForAClientThatHasGivenUp() {
+        Carrier impatient = new Carrier() {
+            @Override
+            public boolean isCancelled() {
+                return stored() >= 2;
+            }
+        };
+
+        assertEquals(TWO_STORED, send(10_000, impatient));
+        assertEquals(2, stored());
+    }
+
+    /** Only the worker uses the ring meanwhile, which is not thread-safe. */
+    private List<Code> send(long deadlineMs, Carrier carrier) {
+        LongSupplier uptimeMs = () -> 1_000 * stored();
+        GrpcClient client = new GrpcClient(
+                "g1",
+                "c1",
+                new GrpcClient.Identity("c1", Language.JAVA, TestRing.ADDRESS),
+                this,
+                new ClientProfile(new Allowance(1 << 20), new AtomicLong(), 0));
+        RingCall call = new RingCall(
+                new GrpcCall(client, new Signature("", ""), deadlineMs, carrier),
+                new ServedRing("ring-0", ring.ring(), workers, new RequestMetrics(() -> 0)),
+                client.anonymous(),
+                "SendMessage",
+                new GrpcRuntime(
+                        ring.timer, uptimeMs, ring.timer, new Random(1), ring.heapBytes, ring.nameservers, ring.peers),
+                () -> {});
+        CompletableFuture<List<Code>> answer = new CompletableFuture<>();
+        Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
+                entries -> answer.complete(entries.stream()
+                        .map(entry -> entry.getStatus().getCode())
+                        .toList()),
+                status -> answer.complete(List.of(status.getCode())));
+        call.onWorker(outcome, () -> RingSends.store(call, request(), outcome));
+        List<Code> codes = answer.join();
+        CompletableFuture<Boolean> idle = new CompletableFuture<>();
+        assertTrue(workers.offer(this, () -> idle.complete(true)) && idle.join());
+        return codes;
+    }
+
+    /** Plain and compressed bodies cannot share a send. */
+    private static SendMessageRequest request() {
+        SendMessageRequest.Builder request = SendMessageRequest.newBuilder();
+        for (int i = 0; i < 4; i++) {
+            Message.Builder message = request.addMessagesBuilder().setBody(ZLIB);
+            message.getTopicBuilder().setName("t");
+            message.getSystemPropertiesBuilder()
+                    .setMessageId("m" + i)
+                    .setMessageGroup("g")
+                    .setBodyEncoding(i % 2 == 0 ? Encoding.GZIP : Encoding.IDENTITY);
+        }
+        return request.build();
+    }
+}
