@@ -26,9 +26,12 @@ public final class ZoneCompression {
 
     /** For a node in a zone; with an empty name nothing is compressed, in either direction. */
     public static ZoneCompression in(String zone) {
-        // Names that differ in one letter or digit never share a mark.
-        return new ZoneCompression(
-                zone.isEmpty() || !loads() ? NO_MARK : (byte) (1 + Math.floorMod(zone.hashCode(), MARKS)));
+        return new ZoneCompression(zone.isEmpty() || !loads() ? NO_MARK : markOf(zone));
+    }
+
+    /** Names that differ in one letter or digit never share a mark. With {@link String#hashCode}, which overflows, they may. */
+    private static byte markOf(String zone) {
+        return (byte) (1 + zone.chars().reduce(0, (hash, letter) -> (31 * hash + letter) % MARKS));
     }
 
     private static boolean loads() {

@@ -54,6 +54,22 @@ class FrameCompressorTest {
     }
 
     @Test
+    void zonesThatDifferInOneLetterHaveDifferentMarks() {
+        String zone = "datacenter-frankfurt";
+        for (int at = 0; at < zone.length(); at++) {
+            String before = zone.substring(0, at);
+            String after = zone.substring(at + 1);
+            long marks = IntStream.rangeClosed('0', 'z')
+                    .map(letter ->
+                            ZoneCompression.in(before + (char) letter + after).mark())
+                    .distinct()
+                    .count();
+
+            assertEquals('z' - '0' + 1, marks, before + "?" + after);
+        }
+    }
+
+    @Test
     void noiseIsSentAsItIsAndMakesAttemptsRare() {
         byte[] noise = new byte[2 * FrameCompressor.MIN_BYTES];
         new Random(1).nextBytes(noise);
