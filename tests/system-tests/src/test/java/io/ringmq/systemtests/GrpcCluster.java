@@ -90,6 +90,11 @@ final class GrpcCluster implements AutoCloseable {
         return stock.mqadmin(GrpcProgram.TIMEOUT, arguments);
     }
 
+    /** Programs of a remoting client, without TLS and users. */
+    StockClient stock(StockVersion version) {
+        return harness.hosted(version);
+    }
+
     /** Runs a program of the remoting client 5.5.0. */
     EventLog remoting(String program, String... arguments) {
         return stock.run(
