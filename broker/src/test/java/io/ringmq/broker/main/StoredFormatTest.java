@@ -2,15 +2,19 @@ package io.ringmq.broker.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.access.SecuredRing;
 import io.ringmq.broker.access.Users;
 import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.ResultSink;
+import io.ringmq.broker.table.Row;
+import io.ringmq.broker.table.RowView;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotFiles;
 import io.ringmq.raft.storage.OriginFile;
@@ -34,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +46,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -86,8 +92,39 @@ class StoredFormatTest {
         assertEquals(2, state.users().count());
     }
 
+    /**
+     * The same at feature level 3 with two tables, of a node that was killed. The log has lost the first writes to {@code prices}.
+     * The state on disk lacks the creation of {@code locks}, a step, an expiry and the end of a tombstone.
+     */
+    @Test
+    void theDataOfFormat4() throws IOException {
+        read("data-format-4.zip", (state, stored) -> {
+            assertEquals(FeatureLevel.THIRD, state.shared().featureLevel());
+            assertEquals(5, state.shared().firstInLog("prices", 0));
+            assertEquals(List.of("1:apple=2", "4:plum=4"), changes(state, stored, "prices", 0));
+            assertEquals(List.of("5:fig=5"), changes(state, stored, "prices", 5));
+            assertEquals(List.of("0:lease=anna", "1:lease="), changes(state, stored, "locks", 0));
+
+            RowView rows = state.rows().view();
+            Row plum = Objects.requireNonNull(rows.get("prices", "plum"));
+            assertEquals(Duration.ofDays(365).toMillis(), plum.expiresMs() - plum.storeTimeMs());
+            assertEquals(3, Objects.requireNonNull(rows.figures("prices")).keys());
+            assertEquals(1, Objects.requireNonNull(rows.figures("locks")).tombstones());
+            assertNull(rows.get("locks", "lease"));
+        });
+    }
+
+    private static List<String> changes(RingParts state, StoredMessages stored, String topic, long fromOffset) {
+        return CompactedTopic.changes(
+                MessageLayout.readAll(stored.read(state.shared().read(topic, 0, fromOffset, MESSAGES))));
+    }
+
     /** Returns the state, whose store is closed by then. */
     private RingParts read(String fixture) throws IOException {
+        return read(fixture, (state, stored) -> {});
+    }
+
+    private RingParts read(String fixture, BiConsumer<RingParts, StoredMessages> whileOpen) throws IOException {
         unzip(fixture, dir);
         NodeIdentity claimed = NodeIdentity.claim(dir, new NodeIdentity("RingMQ", "n0", NOBODY));
         assertNotEquals(NOBODY, claimed.directory(), "it has an identity");
@@ -109,11 +146,13 @@ class StoredFormatTest {
             assertTrue(snapshot.index() > 0 && snapshot.index() <= log.lastIndex(), snapshot.toString());
             assertEquals(snapshot.point(), log.pointAfter(snapshot.index()));
             applyTheRest(log, state);
+            state.shared().logStartsAt(log::startOffset);
             assertEquals(claimed.level(), state.shared().featureLevel());
             assertEquals(claimed.level(), snapshot.level());
             assertEquals(
                     QUEUES, Objects.requireNonNull(state.shared().topic("kept")).readQueues());
             assertMessages(log, state);
+            whileOpen.accept(state, new StoredMessages(log, state.shared()));
             return state;
         }
     }

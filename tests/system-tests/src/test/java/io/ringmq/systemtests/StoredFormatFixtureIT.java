@@ -3,8 +3,12 @@ package io.ringmq.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.admin.cluster.AdminClient;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.reader.Reader;
+import io.ringmq.client.table.Table;
+import io.ringmq.client.table.Tables;
+import io.ringmq.client.table.Write;
 import io.ringmq.cluster.ClusterSecurity;
-import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.EventLog;
 import io.ringmq.cluster.process.EventProcess;
@@ -12,7 +16,6 @@ import io.ringmq.cluster.stock.StockClient;
 import io.ringmq.cluster.stock.StockVersion;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
-import io.ringmq.systemtests.AdminTool.Outcome;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +46,11 @@ class StoredFormatFixtureIT {
     void theDataOfANode() throws IOException {
         try (ClusterHarness harness = ClusterHarness.start(
                 "fixture",
-                spec -> spec.withBrokerKey("segmentBytes", "8MiB").withBrokerKey("accessControl", "permissive"))) {
+                spec -> ShortLog.of(spec)
+                        .withBrokerKey("stateFlushIntervalMs", "3600000")
+                        .withBrokerKey("accessControl", "permissive"))) {
             LocalCluster cluster = harness.cluster();
+            writeRowsThatOutlastTheLog(cluster);
             cluster.createTopic(TOPIC, QUEUES);
             StockClient stock = harness.stock(StockVersion.V5_5_0);
             sendAndConsume(cluster, stock);
@@ -54,11 +60,9 @@ class StoredFormatFixtureIT {
                         Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
                                 .withBody("fileReservedTime=100".getBytes(StandardCharsets.UTF_8)));
             }
-            Outcome snapshots = new AdminTool(cluster).run("snapshot");
-            assertEquals(0, snapshots.exitCode(), snapshots.toString());
-            for (int node = 0; node < ClusterSpec.NODES; node++) {
-                cluster.terminate(node);
-            }
+            writeRecordsOfTables(cluster);
+            // Without a flush, so that whoever opens the data applies the records behind the last snapshot.
+            cluster.kill(0);
             Path data =
                     cluster.spec().dir().resolve("data").resolve(cluster.spec().nodeName(0));
             // Made for this cluster alone: they prove that its sealed secrets still open.
@@ -66,6 +70,53 @@ class StoredFormatFixtureIT {
             Files.copy(new ClusterSecurity(cluster.spec()).userFile(), data.resolve("application.yml"));
             zip(data, Path.of(System.getProperty("ringmq.fixture")));
         }
+    }
+
+    private static Tables tables(LocalCluster cluster) {
+        return Tables.builder()
+                .nameservers(cluster.spec().namesrvAddress())
+                .timeout(TIMEOUT)
+                .open();
+    }
+
+    private static void writeRowsThatOutlastTheLog(LocalCluster cluster) {
+        cluster.createTopic("prices", 1, "+cleanup.policy=COMPACTION,+delete.retention.ms=1000");
+        try (Tables tables = tables(cluster)) {
+            Table prices = tables.table("prices");
+            prices.put("apple", "1");
+            prices.put("apple", "2");
+            prices.put("pear", "3");
+            prices.delete("pear");
+            prices.write(Write.put("plum", "4").withTimeToLive(Duration.ofDays(365)));
+        }
+        ShortLog.lose(cluster);
+    }
+
+    private static void writeRecordsOfTables(LocalCluster cluster) {
+        cluster.createTopic("locks", 1, "+cleanup.policy=COMPACTION");
+        try (Tables tables = tables(cluster);
+                Admin admin = Admin.builder()
+                        .nameservers(cluster.spec().namesrvAddress())
+                        .build();
+                Reader reader = Reader.builder()
+                        .nameservers(cluster.spec().namesrvAddress())
+                        .topic("prices")
+                        .open()) {
+            tables.step()
+                    .write(tables.table("prices"), Write.put("fig", "5").ifAbsent())
+                    .write(tables.table("locks"), Write.put("lease", "anna").withTimeToLive(Duration.ofSeconds(1)))
+                    .commit();
+            cluster.await()
+                    .until(
+                            "the expiry",
+                            TIMEOUT,
+                            () -> admin.tables().describe("locks").revision() == 2);
+            cluster.await().until("the tombstone of pear to go", TIMEOUT, () -> {
+                reader.seek(reader.queues().get(0), 2);
+                return reader.poll(TIMEOUT).get(0).keys().equals(List.of("plum"));
+            });
+        }
+        new AdminTool(cluster).untilDone("verify");
     }
 
     private static void sendAndConsume(LocalCluster cluster, StockClient stock) {
