@@ -55,7 +55,7 @@ final class RegistrationHandlers {
     private static final long CRC_MASK = 0x7FFF_FFFFL;
 
     private static final int LARGE_BODY_BYTES = 1 << 20;
-    private static final int MAX_ROUTE_BYTES = 4 << 10;
+    private static final int MAX_ROUTE_BYTES = 16 << 10;
 
     /** Held while a body is read that may take much heap. */
     private final Object largeBody = new Object();
@@ -246,34 +246,51 @@ final class RegistrationHandlers {
                 RegistrationFields.node(request));
     }
 
-    /** What Apache's brokers send with {@code enableSingleTopicRegister}: the route of one topic. */
+    /**
+     * The route of one topic, whose brokers change in one step. Apache's brokers send their own with {@code enableSingleTopicRegister},
+     * and {@code ringmq migrate} closes several.
+     */
     Command registerTopic(Command request) {
         String topic = GetRouteInfoHeader.parse(request).topic();
-        QueueData data = onlyQueues(request);
-        String name = data.brokerName();
-        if (routes.current().brokers(name).filter(BrokerAddresses::foreign).isEmpty()) {
+        List<QueueData> all = queues(request);
+        List<String> names = all.stream().map(QueueData::brokerName).toList();
+        if (names.stream()
+                .anyMatch(name -> routes.current()
+                        .brokers(name)
+                        .filter(BrokerAddresses::foreign)
+                        .isEmpty())) {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER,
                     "no broker of Apache RocketMQ is registered under that name; rings register their topics themselves");
         }
-        TopicQueues queues =
-                new TopicQueues(data.readQueueNums(), data.writeQueueNums(), data.perm(), data.topicSysFlag());
-        routes.apply((table, nowMs) -> table.registerTopic(name, topic, queues));
+        routes.apply((table, nowMs) -> {
+            RouteTable next = table;
+            for (QueueData data : all) {
+                next = next.registerTopic(
+                        data.brokerName(),
+                        topic,
+                        new TopicQueues(data.readQueueNums(), data.writeQueueNums(), data.perm(), data.topicSysFlag()));
+            }
+            return next;
+        });
         boolean isRouted = routes.current().route(topic).stream()
-                .anyMatch(location -> location.brokers().brokerName().equals(name));
+                .map(location -> location.brokers().brokerName())
+                .toList()
+                .containsAll(names);
         return isRouted ? success(request) : request.reply(ResponseCode.SYSTEM_ERROR, noRoom(routes.current()));
     }
 
-    private static QueueData onlyQueues(Command request) {
+    private static List<QueueData> queues(Command request) {
         try {
             List<QueueData> all = request.body().remaining() > MAX_ROUTE_BYTES
                     ? List.of()
                     : TopicRoute.decode(request.body()).queueDatas();
-            if (all.size() != 1) {
+            if (all.isEmpty()) {
                 throw new CommandException(
-                        ResponseCode.INVALID_PARAMETER, "the body must be a route with the queues of one broker");
+                        ResponseCode.INVALID_PARAMETER,
+                        "the body must be a route with queues, of at most " + MAX_ROUTE_BYTES + " bytes");
             }
-            return all.get(0);
+            return all;
         } catch (MalformedBodyException e) {
             throw new CommandException(ResponseCode.INVALID_PARAMETER, "malformed route: " + e.getMessage(), e);
         }

@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,21 @@ class ForeignBrokersTest {
     }
 
     @Test
+    void oneRequestChangesATopicOnSeveralBrokersOrOnNone() {
+        ask(apache("a:1", 0, 0, "U"));
+        ask(registration("older", "b:1", "ha-b:1", 0, 0, "U"));
+        assertEquals(
+                ResponseCode.INVALID_PARAMETER, registerTopic("old", "unknown").code());
+        assertEquals(
+                List.of(6, 6),
+                route("U").queueDatas().stream().map(QueueData::perm).toList());
+        assertEquals(ResponseCode.SUCCESS, registerTopic("old", "older").code());
+        assertEquals(
+                List.of(4, 4),
+                route("U").queueDatas().stream().map(QueueData::perm).toList());
+    }
+
+    @Test
     void toolsAreToldWhoIsForeign() {
         ask(apache("a:1", 0, 3, "T"));
         ask(registration("earlier", "r:1", "r:1", 0, 1, "T"));
@@ -125,8 +141,13 @@ class ForeignBrokersTest {
         assertEquals(List.of(new QueueData("old", 4, 4, 6, 0)), route("T").queueDatas());
     }
 
-    private Command registerTopic(String brokerName) {
-        TopicRoute route = new TopicRoute(null, List.of(new QueueData(brokerName, 2, 3, 4, 0)), List.of());
+    private Command registerTopic(String... brokerNames) {
+        TopicRoute route = new TopicRoute(
+                null,
+                Stream.of(brokerNames)
+                        .map(name -> new QueueData(name, 2, 3, 4, 0))
+                        .toList(),
+                List.of());
         return ask(Command.request(RequestCode.REGISTER_TOPIC_IN_NAMESRV, Map.of("topic", "U"))
                 .withBody(route.encode()));
     }
