@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * The users of one broker or ring, and their rights.
  *
  * @param guarded whether it has access control
+ * @param restricts whether it checks rights, besides secrets
  * @param listed whether it tells its users, which RocketMQ 4's access control does not
  * @param users by name
  * @param rights by user name
  */
-public record Accounts(boolean guarded, boolean listed, Map<String, UserBody> users, Map<String, AclBody> rights) {
-    public static final Accounts OPEN = new Accounts(false, true, Map.of(), Map.of());
-    public static final Accounts UNLISTED = new Accounts(true, false, Map.of(), Map.of());
+public record Accounts(
+        boolean guarded, boolean restricts, boolean listed, Map<String, UserBody> users, Map<String, AclBody> rights) {
+    public static final Accounts OPEN = new Accounts(false, false, true, Map.of(), Map.of());
+    public static final Accounts UNLISTED = new Accounts(true, true, false, Map.of(), Map.of());
 
     /** Those of several old brokers, each of which keeps its own. The first one that has a user counts. */
     public static Accounts merge(List<Accounts> brokers) {
@@ -30,6 +32,7 @@ public record Accounts(boolean guarded, boolean listed, Map<String, UserBody> us
         }
         return new Accounts(
                 brokers.stream().anyMatch(Accounts::guarded),
+                brokers.stream().anyMatch(Accounts::restricts),
                 brokers.stream().allMatch(Accounts::listed),
                 users,
                 rights);
@@ -49,7 +52,7 @@ public record Accounts(boolean guarded, boolean listed, Map<String, UserBody> us
                 .keySet()
                 .removeIf(user ->
                         ring.rights.containsKey(user) || !(ring.users.containsKey(user) || newUsers.containsKey(user)));
-        return new Accounts(true, true, newUsers, newRights);
+        return new Accounts(true, true, true, newUsers, newRights);
     }
 
     /** What would keep the clients of these users from a ring. */
@@ -68,11 +71,13 @@ public record Accounts(boolean guarded, boolean listed, Map<String, UserBody> us
                             "the ring has access control and the old brokers have none; give the clients users of the ring first, then add --force"));
         }
         List<Finding> findings = new ArrayList<>();
-        if (!listed && ring.users.size() <= 1) {
+        if (!listed) {
+            String text =
+                    "the old brokers do not reveal their users; import them with 'ringmq admin users import --file plain_acl.yml'";
             findings.add(
-                    Finding.blocker(
-                            subject,
-                            "the old brokers do not reveal their users; import them with 'ringmq admin users import --file plain_acl.yml'"));
+                    ring.users.size() <= 1
+                            ? Finding.blocker(subject, text)
+                            : Finding.warning(subject, text + ", unless that is done"));
         }
         users.forEach((name, user) -> {
             String obstacle = obstacle(name, user);
@@ -81,6 +86,15 @@ public record Accounts(boolean guarded, boolean listed, Map<String, UserBody> us
                         "user " + name,
                         obstacle + "; give its clients a user of " + subject
                                 + " with 'ringmq user create', or add --force if it has none"));
+            }
+            if (!restricts
+                    && !"Super".equalsIgnoreCase(user.userType())
+                    && !rights.containsKey(name)
+                    && !ring.rights.containsKey(name)) {
+                findings.add(Finding.blocker(
+                        "user " + name,
+                        "it has no rights, as the old brokers check no rights, but " + subject
+                                + " does; grant them with 'ringmq acl', or add --force if it has no clients"));
             }
         });
         return findings;

@@ -112,6 +112,12 @@ public final class Inventory {
         return groups;
     }
 
+    /** Whether a group has offsets in a topic or subscribes to it, be it an abandoned one. */
+    boolean isRead(String topic) {
+        return subscribers.containsKey(topic)
+                || all().stream().anyMatch(broker -> !broker.readers(topic).isEmpty());
+    }
+
     /** Why the order of a topic's keys has to hold; null if nothing says so. */
     public @Nullable String reasonOrdered(Placement topic) {
         if (choices.unordered().contains(topic.name())) {

@@ -26,6 +26,9 @@ import java.util.TreeSet;
  * @param stored a sum that grows with every message that an old broker stores
  */
 public record Leftovers(Map<State, Long> states, List<Leftover> messages, List<String> unseen, long stored) {
+    /** Stands for the group of messages that none reads. */
+    private static final String NOBODY = "nobody";
+
     /** Settings with which RocketMQ 5 keeps messages where no request shows them. */
     private static final Map<String, String> HIDING = new TreeMap<>(Map.of(
             "popConsumerKVServiceEnable", "pops in flight",
@@ -41,15 +44,15 @@ public record Leftovers(Map<State, Long> states, List<Leftover> messages, List<S
         for (Catalog ring : inventory.rings()) {
             ring.topics().keySet().stream()
                     .filter(topic -> !inventory.choices().skipped().contains(topic))
-                    .forEach(topic -> missing.addAll(inventory.placement(topic).origins()));
+                    .forEach(topic -> missing.addAll(inventory.placement(topic).holders()));
         }
         List<String> unseen = new ArrayList<>();
         for (Catalog broker : inventory.old()) {
             missing.remove(broker.name());
             unseen(broker).forEach(text -> unseen.add(broker.name() + ": " + text));
         }
-        missing.forEach(name ->
-                unseen.add(name + ": it took messages before the switch, and is not among the old brokers that run"));
+        missing.forEach(
+                name -> unseen.add(name + ": it had topics that move, and is not among the old brokers that run"));
         return new Leftovers(
                 states, messages.stream().filter(left -> left.count() > 0).toList(), unseen, stored);
     }
@@ -84,6 +87,20 @@ public record Leftovers(Map<State, Long> states, List<Leftover> messages, List<S
             }
         }
         return unread;
+    }
+
+    /** The messages of a topic that no group is known to read. Its consumers may be yet to start, or keep their own offsets. */
+    public static List<Leftover> unclaimed(
+            Inventory inventory, Catalog broker, String topic, Map<Integer, QueueOffsets> queues) {
+        if (!broker.isOfUsers(topic)
+                || inventory.isRead(topic)
+                || inventory.choices().abandons(topic, NOBODY)) {
+            return List.of();
+        }
+        long count = queues.values().stream()
+                .mapToLong(queue -> queue.maxOffset() - queue.minOffset())
+                .sum();
+        return List.of(new Leftover(Kind.LAG, broker.name(), topic, NOBODY, count, null));
     }
 
     /** Of a broadcasting group, that of its slowest client. */

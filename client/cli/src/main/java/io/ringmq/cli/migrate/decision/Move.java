@@ -85,6 +85,10 @@ public final class Move {
         if (!sourceWriters.isEmpty()) {
             return ordered ? closeOrdered(seen) : handOver(seen);
         }
+        if (direction == Direction.BACK && !targetWriters.isEmpty() && isClosing(seen)) {
+            // The keys are on the move, and only a change on a broker makes the nameservers forget what they were told.
+            return close(targetWriters);
+        }
         if (direction == Direction.TO_RINGS
                 && !inventory.choices().force()
                 && !topic.old().keySet().containsAll(topic.origins())) {
@@ -137,9 +141,7 @@ public final class Move {
 
     private Action closeOrdered(Sighting seen) {
         // Once some brokers are closed, the keys are on the move: the others have to follow at once.
-        boolean begun = topic.isMarked(Placement.SPREAD)
-                && direction == Direction.TO_RINGS
-                && !sourceWriters.containsAll(topic.origins());
+        boolean begun = direction == Direction.TO_RINGS && isClosing(seen);
         String reason = begun ? null : Optional.ofNullable(absentConsumer(seen)).orElseGet(() -> slowConsumer(seen));
         if (reason != null) {
             return new Wait(reason);
@@ -147,6 +149,13 @@ public final class Move {
         Set<String> writers = new TreeSet<>(sourceWriters);
         writers.addAll(targetWriters);
         return close(writers);
+    }
+
+    /** Whether a run began to close several old brokers, at the nameservers or one by one, and was interrupted. */
+    private boolean isClosing(Sighting seen) {
+        return topic.isMarked(Placement.SPREAD)
+                && Stream.concat(Stream.of(topic.oldWriters()), seen.routes().values().stream())
+                        .anyMatch(writers -> !writers.containsAll(topic.origins()));
     }
 
     private Action openOrdered(Sighting seen) {
@@ -206,7 +215,12 @@ public final class Move {
 
     private Change open() {
         if (direction == Direction.BACK) {
-            return new Change(Map.of(), onOld(targets(), true));
+            return new Change(
+                    onRings((ring, attributes) -> {
+                        attributes.remove(Placement.SPREAD);
+                        return topic.ringWriters().contains(ring);
+                    }),
+                    onOld(targets(), true));
         }
         return new Change(
                 onRings((ring, attributes) -> {

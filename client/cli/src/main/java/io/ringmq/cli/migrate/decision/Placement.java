@@ -20,6 +20,9 @@ public record Placement(String name, SortedMap<String, TopicConfig> old, SortedM
     /** The old brokers that took its messages, separated by spaces. The way back opens these and no others. */
     static final String FROM = "migration.from";
 
+    /** All old brokers that were seen to have it, separated by spaces. A move does not end without them. */
+    static final String BROKERS = "migration.brokers";
+
     /** Its keys must stay in order, also if the consumers that showed this do not run. */
     static final String ORDERED = "migration.ordered";
 
@@ -39,9 +42,21 @@ public record Placement(String name, SortedMap<String, TopicConfig> old, SortedM
 
     /** The old brokers that were writable when the move began; none before that, and after the way back. */
     public SortedSet<String> origins() {
+        return named(FROM);
+    }
+
+    /** The old brokers that may hold its messages, whether they run or not. */
+    SortedSet<String> holders() {
+        SortedSet<String> holders = named(BROKERS);
+        holders.addAll(origins());
+        holders.addAll(old.keySet());
+        return holders;
+    }
+
+    private SortedSet<String> named(String attribute) {
         return rings.values().stream()
-                .flatMap(config ->
-                        Stream.of(config.attributes().getOrDefault(FROM, "").split(" ")))
+                .flatMap(config -> Stream.of(
+                        config.attributes().getOrDefault(attribute, "").split(" ")))
                 .filter(broker -> !broker.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -42,9 +42,12 @@ public record Preparation(
                 .toList()) {
             TopicConfig known = ring.topics().get(topic.name());
             TopicConfig wanted = known == null ? copy(topic, inventory.rings().size()) : known;
-            if (inventory.reasonOrdered(topic) != null && !TopicNames.isDeadLetter(topic.name())) {
+            if (!TopicNames.isDeadLetter(topic.name())) {
                 Map<String, String> attributes = new TreeMap<>(wanted.attributes());
-                attributes.put(Placement.ORDERED, "true");
+                attributes.put(Placement.BROKERS, String.join(" ", topic.holders()));
+                if (inventory.reasonOrdered(topic) != null) {
+                    attributes.put(Placement.ORDERED, "true");
+                }
                 wanted = Placement.changed(wanted, wanted.perm(), attributes);
             }
             if (!wanted.equals(known)) {

@@ -44,6 +44,7 @@ record Broker(String name, String cluster, boolean isRing, Server master, List<S
     static final int V4_9_4 = 401;
 
     static final int V5_0_0 = 413;
+    static final int V5_1_4 = 441;
     static final int V5_3_0 = 473;
 
     /** Of a list of topics or groups. */
@@ -97,7 +98,7 @@ record Broker(String name, String cluster, boolean isRing, Server master, List<S
     }
 
     /** By topic and queue id; without the topics that it does not have. */
-    Map<String, Map<Integer, QueueOffsets>> queues(Collection<String> topics) {
+    Map<String, Map<Integer, QueueOffsets>> queues(Catalog catalog, Collection<String> topics) {
         Map<String, Map<Integer, QueueOffsets>> queues = new TreeMap<>();
         master.askEach(
                 topics,
@@ -112,6 +113,12 @@ record Broker(String name, String cluster, boolean isRing, Server master, List<S
                     }
                 },
                 ResponseCode.TOPIC_NOT_EXIST);
+        // RocketMQ 4 lists the queues that are written, and a topic that shrinks has more that are read.
+        queues.forEach((topic, byId) -> {
+            TopicConfig config = catalog.topics().get(topic);
+            IntStream.range(0, config == null ? 0 : config.readQueueNums())
+                    .forEach(queueId -> byId.computeIfAbsent(queueId, id -> range(topic, id)));
+        });
         return queues;
     }
 

@@ -63,7 +63,7 @@ final class DeadLetters {
                     .filter(topic ->
                             !inventory.choices().abandons(topic, topic.substring(TopicNames.DLQ_PREFIX.length())))
                     .toList();
-            broker.queues(topics)
+            broker.queues(catalog, topics)
                     .forEach((topic, queues) -> queues.forEach((queueId, queue) -> {
                         if (queue.maxOffset() > queue.minOffset()) {
                             long next = copied.computeIfAbsent(topic, this::lastCopies)

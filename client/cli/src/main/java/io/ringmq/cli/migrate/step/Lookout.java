@@ -5,6 +5,7 @@ import io.ringmq.cli.migrate.decision.Leftover;
 import io.ringmq.cli.migrate.decision.Leftovers;
 import io.ringmq.cli.migrate.decision.Sighting;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what else decides about some topics that move: their routes, their slaves and their backlogs. */
+/** The routes of some topics that move, and what else decides about them: their slaves and their backlogs. */
 final class Lookout {
     private final Survey survey;
     private final Map<String, Map<String, Set<String>>> routes = new HashMap<>();
@@ -33,6 +34,9 @@ final class Lookout {
     private final Map<String, Set<String>> staleSlaves = new HashMap<>();
     private final Map<String, List<Leftover>> unread = new HashMap<>();
     private final Map<String, Long> stored = new HashMap<>();
+
+    /** Of the nameservers' releases, by address. */
+    private final Map<String, Integer> versions = new HashMap<>();
 
     /** @param ordered those of the topics whose backlog matters */
     Lookout(Survey survey, Collection<String> topics, Collection<String> ordered) {
@@ -43,7 +47,7 @@ final class Lookout {
             if (catalog.isSet("enableDLegerCommitLog") || catalog.isSet("enableControllerMode")) {
                 broker.slaves().forEach(slave -> readSlave(slave, catalog, topics));
             }
-            broker.queues(ordered).forEach((topic, queues) -> {
+            broker.queues(catalog, ordered).forEach((topic, queues) -> {
                 unread.computeIfAbsent(topic, any -> new ArrayList<>())
                         .addAll(Leftovers.unread(survey.inventory(), catalog, topic, queues));
                 queues.values().forEach(queue -> stored.merge(topic, queue.maxOffset(), Long::sum));
@@ -58,6 +62,39 @@ final class Lookout {
     /** Of an ordered topic, a sum that grows with every message. */
     long stored(String topic) {
         return stored.getOrDefault(topic, 0L);
+    }
+
+    /**
+     * Makes the nameservers show several old brokers closed in one step. Brokers register one after the other, and a producer that
+     * saw only some of them would give its keys other queues.
+     *
+     * @param closed the topic's new settings by broker name
+     * @return the addresses of the nameservers that could not do it
+     */
+    List<String> closeRoutes(String topic, Map<String, TopicConfig> closed) {
+        List<String> unable = new ArrayList<>();
+        for (Server nameserver : survey.brokers().nameservers()) {
+            Set<String> writers = routes(topic).getOrDefault(nameserver.address(), Set.of());
+            List<QueueData> queues = closed.entrySet().stream()
+                    .filter(broker -> writers.contains(broker.getKey()))
+                    .map(broker -> queues(broker.getKey(), broker.getValue()))
+                    .toList();
+            if (queues.size() < 2) {
+                continue;
+            }
+            Command request = Command.request(RequestCode.REGISTER_TOPIC_IN_NAMESRV, Map.of("topic", topic))
+                    .withBody(new TopicRoute(null, queues, List.of()).encode());
+            // Earlier releases ignore the request, or do not answer it.
+            if (versions.getOrDefault(nameserver.address(), 0) < Broker.V5_1_4
+                    || nameserver.await(nameserver.send(request)).code() != ResponseCode.SUCCESS) {
+                unable.add(nameserver.address());
+            }
+        }
+        return unable;
+    }
+
+    private static QueueData queues(String broker, TopicConfig topic) {
+        return new QueueData(broker, topic.readQueueNums(), topic.writeQueueNums(), topic.perm(), topic.topicSysFlag());
     }
 
     Sighting sighting(String topic, boolean settled) {
@@ -76,6 +113,7 @@ final class Lookout {
                 topic -> LeaderFields.plainRoute(
                         Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, new GetRouteInfoHeader(topic, true))),
                 (topic, answer) -> {
+                    versions.put(nameserver.address(), answer.version());
                     Set<String> writers = new TreeSet<>();
                     routes.computeIfAbsent(topic, any -> new TreeMap<>()).put(nameserver.address(), writers);
                     if (answer.code() == ResponseCode.SUCCESS) {

@@ -117,8 +117,9 @@ public final class Status {
                     .filter(topic -> !inventory.choices().skipped().contains(topic))
                     .toList();
             for (Map.Entry<String, Map<Integer, QueueOffsets>> topic :
-                    broker.queues(topics).entrySet()) {
+                    broker.queues(catalog, topics).entrySet()) {
                 left.addAll(Leftovers.unread(inventory, catalog, topic.getKey(), topic.getValue()));
+                left.addAll(Leftovers.unclaimed(inventory, catalog, topic.getKey(), topic.getValue()));
                 stored += topic.getValue().values().stream()
                         .mapToLong(QueueOffsets::maxOffset)
                         .sum();

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +48,9 @@ public final class Switch {
     /** Null for all. */
     private @Nullable Set<String> relevantGroups;
 
+    /** All that a round has read is at least this new. */
+    private long roundStartMs;
+
     /**
      * Where a topic is in the end.
      *
@@ -66,6 +70,9 @@ public final class Switch {
         long waitingSinceMs = Long.MAX_VALUE;
         long stored = -1;
         int changes;
+
+        /** The nameservers that may have shown it closed on some brokers only. */
+        final Set<String> halfRouted = new TreeSet<>();
     }
 
     /**
@@ -121,6 +128,7 @@ public final class Switch {
 
     /** Whether it changed something. */
     private boolean round(Brokers brokers) {
+        roundStartMs = site.time().nowMs();
         Set<String> groups = relevantGroups;
         Survey survey = new Survey(site.quiet(), brokers, choices, group -> groups == null || groups.contains(group));
         Inventory inventory = survey.inventory();
@@ -140,15 +148,24 @@ public final class Switch {
                     !move.isOrdered() ? plain : inventory.placement(topic).state() == State.CLOSED ? urgent : closing;
             advance(inventory, lookout, topic, move, kind).ifPresent(outcome -> ended.put(topic, outcome));
         });
-        write(survey, urgent);
+        write(survey, urgent, change -> {});
         // Many changes take long on a broker of 4.x, and no ordered topic is to be closed meanwhile.
-        write(survey, plain.isEmpty() ? closing : plain);
+        if (plain.isEmpty()) {
+            write(survey, closing, change -> closeRoutes(lookout, change));
+        } else {
+            write(survey, plain, change -> {});
+        }
         outcomes.putAll(ended);
         pending.keySet().removeAll(ended.keySet());
         relevantGroups = pending.keySet().stream()
                 .flatMap(topic -> inventory.readers(topic).stream())
                 .collect(Collectors.toSet());
         return !(urgent.isEmpty() && closing.isEmpty() && plain.isEmpty());
+    }
+
+    private void closeRoutes(Lookout lookout, Change change) {
+        String topic = change.old().values().iterator().next().topicName();
+        Objects.requireNonNull(pending.get(topic)).halfRouted.addAll(lookout.closeRoutes(topic, change.old()));
     }
 
     /** Adds the topic's change, if one is due; tells the outcome, if this run is through with the topic. */
@@ -162,7 +179,8 @@ public final class Switch {
         boolean still = topic.state() != State.CLOSED || watch.stored == lookout.stored(name);
         watch.stored = lookout.stored(name);
         watch.origins.addAll(topic.origins());
-        Action action = move.next(lookout.sighting(name, left && still && nowMs - watch.leftSinceMs >= settleMs));
+        Action action =
+                move.next(lookout.sighting(name, left && still && roundStartMs - watch.leftSinceMs >= settleMs));
         Function<@Nullable String, Optional<Outcome>> end = remark -> Optional.of(
                 new Outcome(name, inventory.state(topic), move.isOrdered(), action instanceof Action.Done, remark));
         if (action instanceof Change change) {
@@ -175,7 +193,7 @@ public final class Switch {
         }
         if (action instanceof Action.Wait wait) {
             watch.waitingSinceMs = Math.min(watch.waitingSinceMs, nowMs);
-            if (nowMs - watch.waitingSinceMs < waitMs + (left ? settleMs + Site.POLL_MS : 0)) {
+            if (roundStartMs - watch.waitingSinceMs < waitMs + (left ? settleMs + Site.POLL_MS : 0)) {
                 site.progress()
                         .accept(() -> Text.count(pending.size(), "topic") + " to go; " + name + ": " + wait.reason());
                 return Optional.empty();
@@ -206,12 +224,16 @@ public final class Switch {
                 ordered,
                 false,
                 reason
-                        + "; IT TAKES NO MESSAGES: repeat the command, or add --force to open it at the cost of its order");
+                        + "; IT TAKES NO MESSAGES: repeat the command, or name only this topic and add --force to open it at the cost of its order");
     }
 
     private @Nullable String remark(Placement topic, Watch watch) {
         if (topic.oldWriters().isEmpty() && topic.ringWriters().isEmpty()) {
             return "read-only, as it was";
+        }
+        if (!watch.halfRouted.isEmpty()) {
+            return "nameserver " + String.join(", ", watch.halfRouted)
+                    + " closed its brokers one after the other; a producer that polled between them may have reordered keys";
         }
         watch.origins.removeAll(topic.oldWriters());
         return direction == Direction.BACK && !watch.origins.isEmpty()
@@ -219,8 +241,12 @@ public final class Switch {
                 : null;
     }
 
-    /** The rings first, which remember what is closed. The old brokers change a topic at the same time, so that few routes show half of it. */
-    private void write(Survey survey, List<Change> changes) {
+    /**
+     * The rings first, which remember what is closed. The old brokers change a topic at the same time.
+     *
+     * @param announce gets each change just before the old brokers do
+     */
+    private void write(Survey survey, List<Change> changes, Consumer<Change> announce) {
         for (Broker ring : survey.brokers().rings()) {
             List<TopicConfig> topics = topics(changes, change -> change.rings().get(ring.name()));
             ring.master().askEach(Broker.parts(topics, Broker.MAX_LIST), Broker::putTopics, (part, answer) -> {});
@@ -229,6 +255,7 @@ public final class Switch {
         List<List<Change>> parts = Broker.parts(
                 changes.stream().filter(change -> !change.old().isEmpty()).toList(), lists ? Broker.MAX_LIST : 1);
         for (int done = 0; done < parts.size(); done++) {
+            parts.get(done).forEach(announce);
             List<Runnable> checks = new ArrayList<>();
             for (Broker broker : survey.brokers().old()) {
                 List<TopicConfig> topics =

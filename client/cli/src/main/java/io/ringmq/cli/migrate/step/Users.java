@@ -36,9 +36,12 @@ final class Users {
             return Accounts.OPEN;
         }
         // A broker without a store of users answers with a general error.
-        return catalog.isSet("authenticationEnabled")
+        boolean guarded = catalog.isSet("authenticationEnabled");
+        Accounts stored = guarded
                 ? read(broker)
                 : read(broker, ResponseCode.SYSTEM_ERROR, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        // It may store users and rights without checking them.
+        return new Accounts(guarded, catalog.isSet("authorizationEnabled"), true, stored.users(), stored.rights());
     }
 
     static Accounts ofRing(Broker ring) {
@@ -63,7 +66,7 @@ final class Users {
                 rights.put(subject.substring(SUBJECT.length()), acl);
             }
         }
-        return new Accounts(broker.isRing() || !users.isEmpty(), true, users, rights);
+        return new Accounts(true, true, true, users, rights);
     }
 
     /** RocketMQ sends no body for an empty list. */

@@ -79,7 +79,7 @@ final class Waiting {
         Map<Integer, Long> delivered = ForeignBodies.delayOffsets(
                 broker.ask(RequestCode.GET_ALL_DELAY_OFFSET).body());
         Map<Integer, QueueOffsets> queues =
-                broker.queues(List.of(TopicNames.SCHEDULE)).getOrDefault(TopicNames.SCHEDULE, Map.of());
+                broker.queues(catalog, List.of(TopicNames.SCHEDULE)).getOrDefault(TopicNames.SCHEDULE, Map.of());
         List<String> levels = List.of(catalog.settings()
                 .getOrDefault("messageDelayLevel", DelayLevels.DEFAULT)
                 .split(" +"));
@@ -144,7 +144,7 @@ final class Waiting {
     /** The broker's offset names the last pop that it has dealt with. Acknowledgements stay behind that for good. */
     private void countRevivals() {
         String topic = REVIVE_TOPIC + catalog.cluster();
-        broker.queues(List.of(topic)).getOrDefault(topic, Map.of()).forEach((queueId, queue) -> {
+        broker.queues(catalog, List.of(topic)).getOrDefault(topic, Map.of()).forEach((queueId, queue) -> {
             long from = Math.max(
                     queue.minOffset(), catalog.committed(topic, REVIVE_GROUP).getOrDefault(queueId, -1L) + 1);
             long to = Math.min(queue.maxOffset(), from + MAX_READ);

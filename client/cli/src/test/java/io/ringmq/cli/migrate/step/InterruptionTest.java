@@ -35,6 +35,7 @@ class InterruptionTest {
     private static final String DEAD = "%DLQ%shipping";
 
     private static final Set<Integer> WRITES = Set.of(
+            RequestCode.REGISTER_TOPIC_IN_NAMESRV,
             RequestCode.UPDATE_AND_CREATE_TOPIC,
             RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
             RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
@@ -55,6 +56,7 @@ class InterruptionTest {
                     .topic("spread", 1, 6)
                     .topic(DEAD, 1, 6);
             twins.b.topic("plain", 1, 6).topic("spread", 2, 6).topic(DEAD, 1, 2);
+            twins.a.settings.putAll(Map.of("authenticationEnabled", "true", "authorizationEnabled", "true"));
             twins.a.users.put("shop", new UserBody("shop", "secret-of-shop", "Normal", "enable"));
             twins.a.rights.add(new AclBody(
                     "User:shop",
@@ -89,13 +91,6 @@ class InterruptionTest {
                     new Status(twins.site, Choices.NONE)
                             .finish(Twins.WAIT_MS, Twins.ROUTE_INTERVAL_MS)
                             .reasons());
-        }
-
-        /** No request closes two brokers at once; the manual names that moment. */
-        void idle() {
-            if (twins.a.perm("spread") == twins.b.perm("spread")) {
-                twins.pass(4_000);
-            }
         }
 
         void assertWritable(int onOld, int onRing) {
@@ -137,7 +132,7 @@ class InterruptionTest {
             shop.twins.counted = request -> Boolean.getBoolean("ringmq.long") || WRITES.contains(request.code());
             boolean killed = shop.twins.killAfter(requests, () -> step.accept(shop));
             assertTrue(killed || requests > 3);
-            shop.idle();
+            shop.twins.pass(4_000);
             assertDoesNotThrow(() -> after.accept(shop), "killed after request " + requests);
             if (!killed) {
                 return;
@@ -173,12 +168,9 @@ class InterruptionTest {
     @Test
     void switchIsUndone() {
         killEverywhere(shop -> {}, shop -> shop.move(Direction.TO_RINGS), shop -> {
-            boolean halfClosed = shop.twins.a.perm("spread") != shop.twins.b.perm("spread");
             shop.move(Direction.BACK);
             shop.assertWritable(6, 4);
-            if (!halfClosed) {
-                shop.assertAllArrived();
-            }
+            shop.assertAllArrived();
         });
     }
 

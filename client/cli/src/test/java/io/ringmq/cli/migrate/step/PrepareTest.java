@@ -10,6 +10,9 @@ import io.ringmq.cli.migrate.decision.Finding;
 import io.ringmq.cli.migrate.decision.Leftover.Kind;
 import io.ringmq.cli.migrate.decision.State;
 import io.ringmq.cli.migrate.step.Switch.Outcome;
+import io.ringmq.remoting.body.AccessBodies.AclBody;
+import io.ringmq.remoting.body.AccessBodies.EntryBody;
+import io.ringmq.remoting.body.AccessBodies.PolicyBody;
 import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -92,6 +95,7 @@ class PrepareTest {
     @ParameterizedTest
     @ValueSource(strings = {"******", "short"})
     void noTopicIsCopiedWhileAUserCanNotBe(String secret) {
+        twins.a.settings.putAll(Map.of("authenticationEnabled", "true", "authorizationEnabled", "true"));
         twins.a.topic("t", 1, 6).users.put("shop", new UserBody("shop", secret, "Normal", "enable"));
         twins.ring.users.put("root", new UserBody("root", "sealed", "Super", "enable"));
         assertTrue(prepare().stopped());
@@ -119,6 +123,22 @@ class PrepareTest {
         twins.b.settings.put("aclEnable", "true");
         twins.ring.users.put("root", new UserBody("root", "sealed", "Super", "enable"));
         assertTrue(Finding.blockers(prepare().findings()).get(0).contains("users import --file plain_acl.yml"));
+        twins.ring.users.put("console", new UserBody("console", "sealed", "Normal", "enable"));
+        assertTrue(prepare().findings().toString().contains("users import --file plain_acl.yml"));
+    }
+
+    @Test
+    void clientsThatTheOldBrokersDoNotCheckWouldBeRefusedByTheRing() {
+        twins.a.topic("t", 1, 6).users.put("shop", new UserBody("shop", "secret-of-shop", "Normal", "enable"));
+        twins.ring.users.put("root", new UserBody("root", "sealed", "Super", "enable"));
+        assertTrue(prepare().stopped());
+        twins.a.settings.put("authenticationEnabled", "true");
+        assertTrue(Finding.blockers(prepare().findings()).get(0).contains("check no rights"));
+        twins.ring.rights.add(new AclBody(
+                "User:shop",
+                List.of(new PolicyBody(
+                        "Custom", List.of(new EntryBody("Topic:*", List.of("Pub"), List.of(), "Allow"))))));
+        assertFalse(prepare().stopped());
     }
 
     @Test

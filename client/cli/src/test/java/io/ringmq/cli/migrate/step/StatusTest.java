@@ -6,6 +6,7 @@ import io.ringmq.cli.migrate.decision.Choices;
 import io.ringmq.cli.migrate.decision.Direction;
 import io.ringmq.cli.migrate.decision.Leftover.Kind;
 import io.ringmq.cli.migrate.decision.Leftovers;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import java.time.Instant;
@@ -122,7 +123,9 @@ class StatusTest {
     @Test
     void aProducerThatStillWritesToAnOldBrokerIsNoticed() {
         twins.everySecond = () -> old.store("t", 0, "m", Map.of());
-        assertEquals(List.of("the old brokers still get messages"), finish(Choices.NONE));
+        assertEquals(
+                List.of("the old brokers still get messages"),
+                finish(new Choices(Set.of(), Set.of(), Set.of(), Set.of("nobody"), false)));
     }
 
     @Test
@@ -147,5 +150,32 @@ class StatusTest {
                         twins.ring.queue("%DLQ%deleted", 0).size()));
         assertEquals(0, twins.ring.committed("%DLQ%g", "janitor", 0));
         assertEquals(0, status().count(Kind.DEAD_LETTERS));
+    }
+
+    @Test
+    void queuesThatAreOnlyReadCountOnRocketMq4() {
+        Twins four = new Twins(TwinBroker.V4_9_8);
+        four.b.topics.put("t", new TopicConfig("t", 4, 2, 6, TopicConfig.SINGLE_TAG, 0, false, Map.of()));
+        four.b.group("g").commit("t", "g", 3, 0);
+        four.b.store("t", 3, "from before the topic was shrunk", Map.of());
+        assertEquals(1, new Status(four.site, Choices.NONE).await(0).count(Kind.LAG));
+    }
+
+    @Test
+    void messagesThatNoGroupHasEverReadAreNotLeftInSilence() {
+        old.store("t", 0, "m", Map.of());
+        assertEquals(List.of("lag 1"), finish(Choices.NONE));
+        assertEquals(List.of(), finish(new Choices(Set.of(), Set.of(), Set.of(), Set.of("t@nobody"), false)));
+    }
+
+    @Test
+    void aBrokerThatWasDownDuringTheSwitchIsMissed() {
+        List.of(old, twins.b).forEach(broker -> broker.topic("wide", 1, 6));
+        new Prepare(twins.site, Choices.NONE).run();
+        twins.brokers.remove(twins.b);
+        twins.move(Direction.TO_RINGS, Choices.NONE);
+        assertEquals(
+                List.of("broker-b: it had topics that move, and is not among the old brokers that run"),
+                finish(Choices.NONE));
     }
 }

@@ -186,4 +186,20 @@ class SwitchTest {
         assertTrue(twins.move(Direction.TO_RINGS, Choices.NONE).stream().allMatch(Outcome::arrived));
         assertEquals(List.of(3, 6), List.of(twins.a.topicChanges, twins.ring.topicChanges));
     }
+
+    @Test
+    void noRouteShowsHalfOfAnOrderedTopic() {
+        List.of(twins.a, twins.b).forEach(broker -> broker.topic("t", 2, 6));
+        twins.beforeRequest = request -> assertEquals(twins.a.routedPerm("t"), twins.b.routedPerm("t"));
+        assertTrue(move(Direction.TO_RINGS, ordered("t")).arrived());
+    }
+
+    @Test
+    void aNameserverThatCanNotCloseAllBrokersAtOnceIsNamed() {
+        List.of(twins.a, twins.b).forEach(broker -> broker.topic("t", 2, 6));
+        twins.takesRoutes = false;
+        Outcome outcome = move(Direction.TO_RINGS, ordered("t"));
+        assertTrue(outcome.arrived());
+        assertTrue(String.valueOf(outcome.remark()).startsWith("nameserver ns:1 closed"), outcome.remark());
+    }
 }

@@ -75,6 +75,9 @@ final class TwinBroker {
     /** What its slave has; null if it has none. */
     Map<String, TopicConfig> slaveTopics;
 
+    /** Permissions that the nameserver was told by somebody else, until the broker changes the topic. */
+    final Map<String, Integer> routedPerms = new TreeMap<>();
+
     boolean hasMaster = true;
     int topicChanges;
 
@@ -97,6 +100,10 @@ final class TwinBroker {
 
     int perm(String topic) {
         return topics.get(topic).perm();
+    }
+
+    int routedPerm(String topic) {
+        return routedPerms.getOrDefault(topic, perm(topic));
     }
 
     List<WireMessage> queue(String topic, int queueId) {
@@ -252,6 +259,7 @@ final class TwinBroker {
         assertTrue(list.size() <= Broker.MAX_LIST);
         topicChanges++;
         for (TopicConfig topic : list) {
+            routedPerms.remove(topic.topicName());
             assertTrue(ring || topic.attributes().isEmpty(), "RocketMQ takes only changes of attributes");
             topics.put(
                     topic.topicName(),
@@ -270,7 +278,10 @@ final class TwinBroker {
             return request.reply(ResponseCode.TOPIC_NOT_EXIST, null);
         }
         Map<MessageQueue, QueueOffsets> ranges = new HashMap<>();
-        for (int id = 0; id < topic.readQueueNums(); id++) {
+        int listed = version < Broker.V5_0_0
+                ? topic.writeQueueNums()
+                : Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        for (int id = 0; id < listed; id++) {
             ranges.put(
                     new MessageQueue(topic.topicName(), name, id),
                     new QueueOffsets(0, queue(topic.topicName(), id).size(), Twins.START_MS));

@@ -25,7 +25,7 @@ final class TwinProducer {
         route.clear();
         for (TwinBroker broker : brokers) {
             TopicConfig config = broker.topics.get(topic);
-            if (config != null && Permissions.isWritable(config.perm())) {
+            if (config != null && Permissions.isWritable(broker.routedPerm(topic))) {
                 IntStream.range(0, config.writeQueueNums()).forEach(id -> route.add(Map.entry(broker, id)));
             }
         }

@@ -50,6 +50,10 @@ final class Twins implements Network, Time {
     Consumer<Command> beforeRequest = request -> {};
     Runnable everySecond = () -> {};
     Predicate<Command> counted = request -> true;
+
+    /** Apache's nameservers do from 5.1.4 on. */
+    boolean takesRoutes = true;
+
     private long requests;
     private long lastRequest = Long.MAX_VALUE;
     private long nowMs = START_MS;
@@ -156,10 +160,21 @@ final class Twins implements Network, Time {
                             .toList());
         }
         String topic = request.fields().get("topic");
+        if (request.code() == RequestCode.REGISTER_TOPIC_IN_NAMESRV) {
+            if (!takesRoutes) {
+                return request.reply(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, null);
+            }
+            for (QueueData told : TopicRoute.decode(request.body()).queueDatas()) {
+                brokers.stream()
+                        .filter(broker -> broker.name.equals(told.brokerName()))
+                        .forEach(broker -> broker.routedPerms.put(topic, told.perm()));
+            }
+            return ok;
+        }
         List<QueueData> queues = brokers.stream()
                 .filter(broker -> broker.topics.containsKey(topic))
-                .map(broker ->
-                        new QueueData(broker.name, 1, broker.topics.get(topic).writeQueueNums(), broker.perm(topic), 0))
+                .map(broker -> new QueueData(
+                        broker.name, 1, broker.topics.get(topic).writeQueueNums(), broker.routedPerm(topic), 0))
                 .toList();
         return ok.withBody(
                 new TopicRoute(fixedRoutes.contains(topic) ? "broker-a:4" : null, queues, List.of()).encode());
