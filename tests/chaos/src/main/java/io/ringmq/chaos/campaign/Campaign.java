@@ -6,6 +6,7 @@ import io.ringmq.chaos.fault.Arena;
 import io.ringmq.chaos.fault.FaultKind;
 import io.ringmq.chaos.fault.LoopDisks;
 import io.ringmq.chaos.fault.Namespaces;
+import io.ringmq.chaos.greedy.GreedyClient;
 import io.ringmq.chaos.history.HistoryFile;
 import io.ringmq.chaos.workload.Workload;
 import io.ringmq.cluster.ClusterSpec;
@@ -132,6 +133,7 @@ public final class Campaign {
                 .withBrokerKey("diskSpaceCleanForciblyRatio", "100");
         if (options.faults().stream().anyMatch(kind -> kind.need().hasSmallHeaps())) {
             spec = spec.withHeap(SMALL_HEAP).withBrokerKeys(FOR_LARGE_REQUESTS);
+            spec = GreedyClient.needsGrpc(options.generators()) ? spec.withGrpc() : spec;
         }
         if (needs(FaultKind.Need.SMALL_HEAPS_AND_USERS)) {
             spec = spec.withBrokerKey("accessControl", "enforcing");

@@ -26,19 +26,19 @@ public enum Appetite {
     }
 
     /** How often the sizes of a generator have shrunk before its first request. */
-    int firstStep(Greed greed) {
+    int firstStep(Generator greed) {
         return this == SAMPLE && greed.notorious().isEmpty() ? Draw.EIGHTH : 0;
     }
 
     /** How long a bout lasts before the bystander is asked, unless a table is full earlier. */
-    long lastingMs(Greed greed, Course course) {
+    long lastingMs(Generator greed, Course course) {
         boolean fills =
                 greed.stage() == Greed.Stage.FILL && course.equals(new Course(Manner.FLOOD, Callers.Standing.MIGHTY));
         return fills ? fillingMs : boutMs;
     }
 
     /** @param checked whether the cluster tells users apart */
-    List<Course> courses(Greed greed, boolean checked, Random random) {
+    List<Course> courses(Generator greed, boolean checked, Random random) {
         Set<Course> courses = new java.util.LinkedHashSet<>();
         if (this == WHOLE) {
             courses.add(new Course(Manner.FLOOD, Callers.Standing.MIGHTY));

@@ -98,7 +98,10 @@ final class Asker {
     }
 
     static String describe(@Nullable Command answer) {
-        String text = answer == null ? "no answer" : answer.code() + " " + answer.remark();
+        return brief(answer == null ? "no answer" : answer.code() + " " + answer.remark());
+    }
+
+    static String brief(String text) {
         String brief = text.replaceAll("_{4,}", "_");
         return brief.substring(0, Math.min(brief.length(), REMARK_CHARS));
     }

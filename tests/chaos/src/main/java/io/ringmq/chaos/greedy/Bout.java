@@ -17,8 +17,8 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of one generator, repeated in one manner by one kind of caller until it is closed. For one thread. */
-final class Bout implements AutoCloseable {
+/** The {@link Pressure} of a generator for remoting. */
+final class Bout implements Pressure {
     private static final int SLOW_READERS = 48;
     private static final int SLOW_READER_REQUESTS = 8;
     private static final int SLOW_WRITERS = 72;
@@ -70,8 +70,8 @@ final class Bout implements AutoCloseable {
         this.targets = targets;
     }
 
-    /** Opens the connections of a manner that asks once and then holds on. */
-    void begin() {
+    @Override
+    public void begin() {
         switch (manner) {
             case SLOW_READING -> hold(SLOW_READERS, SLOW_READER_REQUESTS);
             case SWARM -> hold(SWARM_LINES, SWARM_REQUESTS);
@@ -81,8 +81,8 @@ final class Bout implements AutoCloseable {
         }
     }
 
-    /** Goes on for a moment. */
-    void turn() {
+    @Override
+    public void turn() {
         if (manner == Manner.FLOOD || manner == Manner.ONE_WAY || manner == Manner.PADDED) {
             flood();
         } else if (lines.nowMs() - drippedMs >= DRIP_MS) {
@@ -93,18 +93,18 @@ final class Bout implements AutoCloseable {
         lines.turn();
     }
 
-    /** Whether even the smallest requests have found no room for a while. */
-    boolean hasFilled() {
+    @Override
+    public boolean hasFilled() {
         return refusedInARow >= REFUSALS_OF_A_FULL_TABLE;
     }
 
-    /** An answer that tells of an exception in the server. */
-    Optional<Command> failure() {
-        return Optional.ofNullable(failure);
+    @Override
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure).map(Asker::describe);
     }
 
-    /** How many answers of each code were read. */
-    Map<Integer, Integer> answers() {
+    @Override
+    public Map<Integer, Integer> answers() {
         return answers;
     }
 

@@ -1,6 +1,12 @@
 package io.ringmq.chaos.greedy;
 
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.MessageQueue;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.ringmq.cluster.ClusterSecurity;
+import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.ClusterView;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.remoting.access.Credentials;
@@ -22,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Another user, who wants to send and to pull at the very nodes that are under pressure. The load of the campaign, whose
@@ -34,24 +41,31 @@ final class Bystander implements AutoCloseable {
     private static final String NAME = "bystander";
     private static final int BODY_BYTES = 1 << 10;
 
+    /** That of the 5.x clients. */
+    private static final long CALL_TIMEOUT_MS = 3_000;
+
     private final LocalCluster cluster;
+    private final String ring;
     private final LongSupplier acknowledged;
+    private final @Nullable Credentials user;
     private final ClusterView view;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, NAME));
     private String last = "";
 
     /** @param acknowledged tells how many sends of the campaign have been acknowledged */
-    Bystander(LocalCluster cluster, LongSupplier acknowledged) {
+    Bystander(LocalCluster cluster, String ring, LongSupplier acknowledged) {
+        this.ring = ring;
         this.cluster = cluster;
         this.acknowledged = acknowledged;
         cluster.createTopic(NAME, 1);
+        user = user(cluster.spec().security());
         view = new ClusterView(
-                cluster.spec().namesrvAddress(), null, signer(cluster.spec().security()));
+                cluster.spec().namesrvAddress(), null, user == null ? UnaryOperator.identity() : user::sign);
     }
 
-    private static UnaryOperator<Command> signer(ClusterSecurity security) {
+    private static @Nullable Credentials user(ClusterSecurity security) {
         try {
-            return security.hasUsers() ? Credentials.read(security.userFile())::sign : UnaryOperator.identity();
+            return security.hasUsers() ? Credentials.read(security.userFile()) : null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -71,6 +85,12 @@ final class Bystander implements AutoCloseable {
             wishes.put("a send at " + node, () -> succeeds(node, send()));
             wishes.put("a pull at " + node, () -> succeeds(node, pull()));
         }
+        if (cluster.spec().hasGrpc()) {
+            for (int node = 0; node < ClusterSpec.NODES; node++) {
+                String port = cluster.spec().grpcAddress(node);
+                wishes.put("a route, settings, a send and a pull at " + port, () -> succeedsOverGrpc(port));
+            }
+        }
         wishes.put("a send of the load", () -> acknowledged.getAsLong() > before);
         for (Map.Entry<String, BooleanSupplier> wish : wishes.entrySet()) {
             last = "";
@@ -85,6 +105,31 @@ final class Bystander implements AutoCloseable {
         Command answer = view.answer(address, request).orElse(null);
         last = "; last " + Asker.describe(answer);
         return answer != null && answer.code() == ResponseCode.SUCCESS;
+    }
+
+    /** As a client that starts at this moment. */
+    private boolean succeedsOverGrpc(String address) {
+        MessageQueue queue = GrpcConsumerGreeds.queue(ring, NAME);
+        try (GrpcLine line = new GrpcLine(address, user, Runnable::run)) {
+            return succeeds(line, MessagingServiceGrpc.getQueryRouteMethod(), GrpcClientGreeds.route(NAME))
+                    && succeeds(
+                            line, MessagingServiceGrpc.getTelemetryMethod(), GrpcClientGreeds.producer(List.of(NAME)))
+                    && succeeds(
+                            line,
+                            MessagingServiceGrpc.getSendMessageMethod(),
+                            GrpcProducerGreeds.one(GrpcProducerGreeds.message(NAME, NAME, BODY_BYTES)))
+                    && succeeds(
+                            line,
+                            MessagingServiceGrpc.getPullMessageMethod(),
+                            GrpcConsumerGreeds.pull(queue, NAME).setBatchSize(1).build());
+        }
+    }
+
+    private boolean succeeds(GrpcLine line, MethodDescriptor<?, ?> method, Message request) {
+        GrpcLine.Answer answer =
+                line.ask(method, NAME, request.toByteString(), CALL_TIMEOUT_MS).join();
+        last = "; last " + method.getBareMethodName() + ": " + answer.describe();
+        return answer.code() == Code.OK;
     }
 
     private static Command send() {

@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The people as whom the greedy client calls. Without access control they differ in the admin key alone. */
 final class Callers {
@@ -66,10 +67,17 @@ final class Callers {
         if (standing == Standing.MIGHTY && level(port, request.code()) == Rights.Level.ADMIN_KEY) {
             return key.sign(request, clock.millis(), nonces.nextLong());
         }
+        Credentials user = user(standing, which);
+        return user == null ? request : user.sign(request);
+    }
+
+    /** Null for a caller who signs nothing. */
+    @Nullable
+    Credentials user(Standing standing, int which) {
         if (!checked || standing == Standing.STRANGER) {
-            return request;
+            return null;
         }
-        return (standing == Standing.MIGHTY ? mighty.get(which % MIGHTY) : powerless).sign(request);
+        return standing == Standing.MIGHTY ? mighty.get(which % MIGHTY) : powerless;
     }
 
     static Rights.Level level(Greed.Port port, int code) {

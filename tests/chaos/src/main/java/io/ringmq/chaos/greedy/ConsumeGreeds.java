@@ -257,7 +257,7 @@ final class ConsumeGreeds {
     }
 
     /** As many different tags as an expression holds. */
-    private static String tags(Draw d) {
+    static String tags(Draw d) {
         return SendGreeds.words(d.upTo(Limit.TAG_EXPRESSION_CHARS) - ID_CHARS, "||") + d.name(1);
     }
 

@@ -24,7 +24,8 @@ record Greed(
         Function<Draw, Command> request,
         @Nullable Function<Draw, Command> preparation,
         Predicate<Command> served,
-        List<Manner> notorious) {
+        List<Manner> notorious)
+        implements Generator {
 
     /** Who serves a code. */
     enum Port {
@@ -57,7 +58,7 @@ record Greed(
                 List.of());
     }
 
-    /** All generators. */
+    /** All generators of remoting. */
     static List<Greed> all() {
         return Stream.of(
                         SendGreeds.all(),

@@ -1,10 +1,10 @@
 package io.ringmq.chaos.greedy;
 
+import com.google.protobuf.Message;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.cluster.process.Daemon;
-import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.access.Rights;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -53,6 +54,13 @@ public final class GreedyClient {
     /** What lasts as long as {@link #run}. */
     private record Tools(Lines lines, Asker asker, Bystander bystander, Stock stock) {}
 
+    /**
+     * A generator that has what its requests need.
+     *
+     * @param bouts is given the nodes in the order in which it is to use them
+     */
+    private record Prepared(Runnable askOnce, BiFunction<Appetite.Course, List<String>, Pressure> bouts) {}
+
     /** @param notes hears a line for each generator */
     public GreedyClient(LocalCluster cluster, Appetite appetite, Random random, Consumer<String> notes) {
         this.cluster = cluster;
@@ -69,11 +77,16 @@ public final class GreedyClient {
      * @throws IllegalArgumentException naming those there are
      */
     public static void requireAny(Pattern only) {
-        List<String> names = Greed.all().stream().map(Greed::name).toList();
-        if (names.stream().noneMatch(only.asPredicate())) {
+        if (Greed.all().stream().map(Greed::name).noneMatch(only.asPredicate()) && !needsGrpc(only)) {
+            List<String> names = Generator.all().stream().map(Generator::name).toList();
             throw new IllegalArgumentException(
                     "no generator has '" + only + "' in its name; there are " + String.join(",", names));
         }
+    }
+
+    /** Whether the nodes need their gRPC ports for a selection of generators. */
+    public static boolean needsGrpc(Pattern only) {
+        return GrpcGreed.all().stream().map(GrpcGreed::name).anyMatch(only.asPredicate());
     }
 
     /**
@@ -86,7 +99,7 @@ public final class GreedyClient {
      */
     public void run(Pattern only, LongSupplier acknowledged) {
         try (Lines lines = new Lines(cluster.await().clock());
-                Bystander bystander = new Bystander(cluster, acknowledged);
+                Bystander bystander = new Bystander(cluster, cluster.spec().ringName(ring), acknowledged);
                 ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Asker asker = new Asker(
                     lines, this::address, (port, request) -> callers.sign(Callers.Standing.MIGHTY, 0, port, request));
@@ -98,7 +111,7 @@ public final class GreedyClient {
                 }
                 turns(stage).forEach((greed, seed) -> {
                     if (only.matcher(greed.name()).find()) {
-                        indulge(greed, new Random(seed), tools);
+                        take(greed, new Random(seed), tools);
                     }
                 });
             }
@@ -124,36 +137,70 @@ public final class GreedyClient {
     }
 
     /** Each has a seed of its own, so that it does the same when it is selected alone. */
-    private Map<Greed, Long> turns(Greed.Stage stage) {
-        List<Greed> greeds = new ArrayList<>(
-                Greed.all().stream().filter(greed -> greed.stage() == stage).toList());
+    private Map<Generator, Long> turns(Greed.Stage stage) {
+        List<Generator> greeds = new ArrayList<>(
+                Generator.all().stream().filter(greed -> greed.stage() == stage).toList());
         Collections.shuffle(greeds, random);
         if (stage == Greed.Stage.FILL) {
-            // A preparation needs room.
-            greeds.sort(Comparator.comparing(greed -> greed.preparation() == null));
+            // A preparation needs room, and the generators of remoting leave none.
+            greeds.sort(Comparator.comparing(any -> any instanceof Greed greed && greed.preparation() == null));
         }
-        Map<Greed, Long> turns = new LinkedHashMap<>();
+        Map<Generator, Long> turns = new LinkedHashMap<>();
         greeds.forEach(greed -> turns.put(greed, random.nextLong()));
         return turns;
     }
 
-    private void indulge(Greed greed, Random own, Tools tools) {
-        if (!callers.areChecked() && Callers.level(greed.port(), greed.code()) == Rights.Level.SUPER_USER) {
-            return;
+    private void take(Generator generator, Random own, Tools tools) {
+        if (generator instanceof GrpcGreed greed) {
+            Draw draw = new Draw(0, own, tools.stock, tools.asker);
+            String port = cluster.spec().grpcAddress(Math.max(0, nodes().indexOf(address(Greed.Port.BROKER))));
+            try (GrpcAsker asker =
+                    new GrpcAsker(tools.lines, new GrpcLine(port, callers.user(Callers.Standing.MIGHTY, 0)), draw)) {
+                indulge(greed, draw, tools, () -> prepare(greed, draw, asker, tools));
+            }
+        } else if (generator instanceof Greed greed
+                && (callers.areChecked() || Callers.level(greed.port(), greed.code()) != Rights.Level.SUPER_USER)) {
+            Draw draw = new Draw(greed.code(), own, tools.stock, tools.asker);
+            indulge(greed, draw, tools, () -> prepare(greed, draw, tools));
         }
+    }
+
+    private Prepared prepare(Greed greed, Draw draw, Tools tools) {
+        if (greed.preparation() != null) {
+            draw.prepare(greed.preparation());
+        }
+        return new Prepared(
+                () -> tools.asker.served(greed, draw),
+                (course, nodes) -> new Bout(
+                        tools.lines,
+                        greed,
+                        draw,
+                        course.manner(),
+                        (which, request) -> callers.sign(course.standing(), which, greed.port(), request),
+                        greed.port() == Greed.Port.BROKER ? nodes : List.of(address(greed.port()))));
+    }
+
+    private Prepared prepare(GrpcGreed greed, Draw draw, GrpcAsker asker, Tools tools) {
+        Supplier<? extends Message> requests = greed.requests().apply(draw, asker);
+        return new Prepared(
+                () -> asker.served(greed.method(), requests, greed.served()),
+                (course, nodes) -> new GrpcBout(tools.lines, greed, requests, course.manner(), (which, spread) -> {
+                    int node = nodes().indexOf(nodes.get(spread ? which % nodes.size() : 0));
+                    return new GrpcLine(
+                            cluster.spec().grpcAddress(node), callers.user(course.standing(), spread ? which : 0));
+                }));
+    }
+
+    private void indulge(Generator greed, Draw draw, Tools tools, Supplier<Prepared> preparation) {
         long beganMs = tools.lines.nowMs();
-        List<Appetite.Course> courses = appetite.courses(greed, callers.areChecked(), own);
-        Draw draw = new Draw(greed.code(), own, tools.stock, tools.asker);
+        List<Appetite.Course> courses = appetite.courses(greed, callers.areChecked(), draw.random());
         draw.startAt(appetite.firstStep(greed));
         List<String> told = new ArrayList<>();
-        boolean prepared = false;
+        Prepared prepared = null;
         boolean atBound = false;
         try {
-            if (greed.preparation() != null) {
-                draw.prepare(greed.preparation());
-            }
-            prepared = true;
-            tools.asker.served(greed, draw);
+            prepared = preparation.get();
+            prepared.askOnce.run();
             told.add(
                     draw.step() == 0 || !draw.isShrinkable()
                             ? "served"
@@ -166,27 +213,26 @@ public final class GreedyClient {
             }
         }
         requireAllRunning(greed.name());
-        if (prepared) {
+        if (prepared != null) {
             if (atBound && greed.stage() == Greed.Stage.FILL) {
                 // Other connections and users have shares of their own.
                 draw.startAt(appetite.firstStep(greed));
             }
             draw.beginRepeating();
-            courses.forEach(course -> told.add(repeat(greed, draw, course, tools)));
+            for (Appetite.Course course : courses) {
+                told.add(repeat(greed, prepared, draw.random(), course, tools));
+            }
         }
         tools.asker.tell(null);
         notes.accept(greed.name() + ": " + String.join("; ", told) + "; " + (tools.lines.nowMs() - beganMs) + " ms");
     }
 
-    private String repeat(Greed greed, Draw draw, Appetite.Course course, Tools tools) {
+    private String repeat(Generator greed, Prepared prepared, Random own, Appetite.Course course, Tools tools) {
         List<String> nodes = new ArrayList<>(nodes());
-        Collections.shuffle(nodes, draw.random());
-        List<String> targets = greed.port() == Greed.Port.BROKER ? nodes : List.of(address(greed.port()));
+        Collections.shuffle(nodes, own);
         String how = (course.manner() + " " + course.standing()).toLowerCase(Locale.ROOT);
         String what = greed.name() + ", " + how;
-        BiFunction<Integer, Command, Command> signer =
-                (which, request) -> callers.sign(course.standing(), which, greed.port(), request);
-        try (Bout bout = new Bout(tools.lines, greed, draw, course.manner(), signer, targets)) {
+        try (Pressure bout = prepared.bouts.apply(course, nodes)) {
             bout.begin();
             long endMs = tools.lines.nowMs() + appetite.lastingMs(greed, course);
             while (tools.lines.nowMs() < endMs && !bout.hasFilled()) {
@@ -198,7 +244,7 @@ public final class GreedyClient {
                 bout.turn();
             }
             look.join().ifPresent(complaint -> found(what, complaint));
-            bout.failure().ifPresent(answer -> found(what, Asker.describe(answer)));
+            bout.failure().ifPresent(failure -> found(what, failure));
             return how + (bout.answers().isEmpty() ? "" : " " + bout.answers());
         } finally {
             requireAllRunning(what);

@@ -30,7 +30,15 @@ enum Limit {
     HEADER_BYTES(1 << 20, "header"),
     EXPRESSION_CHARS(16_384, "characters of an SQL92 expression"),
     COMPARISONS(256, "comparisons"),
-    CHAIN(64, "operators in a chain");
+    CHAIN(64, "operators in a chain"),
+    GRPC_CALLS(1_024, "calls on one connection"),
+    GRPC_PROPERTIES_BYTES(2 << 20, "all of a SendMessage but its bodies"),
+    GRPC_COMMAND_BYTES(1 << 20, "a message of Telemetry"),
+    GRPC_SETTINGS_BYTES(128 << 10, "a message of Telemetry; settings"),
+    GRPC_REQUEST_BYTES(256 << 10, "any other request"),
+    GRPC_SEND_FIELDS(200_000, "fields of a SendMessage"),
+    GRPC_FIELDS(32_768, "fields of any other request"),
+    GRPC_ENDPOINTS(64, "the endpoints in it");
 
     private final int value;
     private final String subject;

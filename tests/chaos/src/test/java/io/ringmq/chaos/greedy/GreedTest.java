@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
 import io.ringmq.server.access.Rights;
@@ -33,6 +34,16 @@ class GreedTest {
         assertEquals(Set.of(), without(Rights.NAMESERVER.codes(), Greed.Port.NAMESERVER), "codes of a nameserver");
     }
 
+    @Test
+    void everyRpcHasAGenerator() {
+        Set<String> left = new TreeSet<>();
+        MessagingServiceGrpc.getServiceDescriptor()
+                .getMethods()
+                .forEach(method -> left.add(method.getFullMethodName()));
+        GrpcGreed.all().forEach(greed -> left.remove(greed.method().getFullMethodName()));
+        assertEquals(Set.of(), left);
+    }
+
     private static Set<Integer> without(Set<Integer> served, Greed.Port port) {
         Set<Integer> left = new TreeSet<>(served);
         Greed.all().stream().filter(greed -> greed.port() == port).forEach(greed -> left.remove(greed.code()));
@@ -42,8 +53,8 @@ class GreedTest {
     @Test
     void generatorsHaveNamesOfTheirOwn() {
         assertEquals(
-                Greed.all().size(),
-                Greed.all().stream().map(Greed::name).distinct().count());
+                Generator.all().size(),
+                Generator.all().stream().map(Generator::name).distinct().count());
     }
 
     @Test
@@ -72,6 +83,7 @@ class GreedTest {
     void aLimitIsTheDocumentedOne(Limit limit) throws IOException {
         int value = limit.value();
         String figure = value % (1 << 20) == 0 ? (value >> 20) + " MiB" : String.format(Locale.ROOT, "%,d", value);
+        figure = value % (128 << 10) == 0 && value < 1 << 20 ? (value >> 10) + " KiB" : figure;
         Pattern row = Pattern.compile(
                 "^\\|[^|]*" + Pattern.quote(limit.subject()) + "[^|]*\\|[^|]*(?<![\\d,])" + figure + "(?!,?\\d)");
         assertTrue(
