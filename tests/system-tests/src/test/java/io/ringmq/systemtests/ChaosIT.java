@@ -29,6 +29,8 @@ class ChaosIT {
 
         assertTrue(result.report().counts().acknowledged() > 1_000, result.toString());
         assertEveryWayDelivered(result);
+        assertTrue(result.report().ways().getOrDefault("table-done", 0L) > 500, result.toString());
+        assertTrue(result.report().ways().getOrDefault("counted", 0L) > 1_000, result.toString());
     }
 
     @Test

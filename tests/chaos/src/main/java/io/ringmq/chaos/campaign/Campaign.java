@@ -118,6 +118,10 @@ public final class Campaign {
         return options.faults().stream().anyMatch(kind -> kind.need() == need);
     }
 
+    private boolean isGreedy() {
+        return options.faults().stream().anyMatch(kind -> kind.need().hasSmallHeaps());
+    }
+
     private ClusterSpec spec(@Nullable Namespaces network, @Nullable LoopDisks disks) {
         ClusterSpec spec = ClusterSpec.defaults(options.dir())
                 .withRings(options.rings())
@@ -131,7 +135,7 @@ public final class Campaign {
                 .withBrokerKey("transactionCheckInterval", TRANSACTION_CHECK_INTERVAL_MS)
                 // A full disk must not make room by deleting what the check looks for.
                 .withBrokerKey("diskSpaceCleanForciblyRatio", "100");
-        if (options.faults().stream().anyMatch(kind -> kind.need().hasSmallHeaps())) {
+        if (isGreedy()) {
             spec = spec.withHeap(SMALL_HEAP).withBrokerKeys(FOR_LARGE_REQUESTS);
             spec = GreedyClient.needsGrpc(options.generators()) ? spec.withGrpc() : spec;
         }
@@ -155,6 +159,9 @@ public final class Campaign {
                 Workload workload =
                         Workload.start(cluster, TOPIC, options.load(), new Random(options.seed()), nanos, history)) {
             workload.awaitServed(SERVICE_TIMEOUT);
+            if (!isGreedy()) {
+                workload.addTables(options.load(), new Random(options.seed()));
+            }
             Consumer<String> notes = text -> {
                 workload.note(text);
                 progress.accept("  " + text);

@@ -24,12 +24,16 @@ public record Anomaly(Kind kind, String detail) {
         HOLE,
         /** A send that began after another was acknowledged has the smaller offset. */
         ORDER,
-        /** A reader was not given an offset of its queue, or was given one again. */
+        /** A reader was not given an offset of its queue, or was given one again; or a watcher a version. */
         SKIPPED,
         /** A consumer group never got an acknowledged message, or it never came by a way that it was owed to. */
         UNDELIVERED,
         /** Replicas do not hold the same messages, or their logs are not the same bytes. */
-        REPLICAS_DIFFER
+        REPLICAS_DIFFER,
+        /** The calls on a key of a table cannot each have taken effect at one moment between their start and their end. */
+        NOT_LINEARIZABLE,
+        /** The counter of a stream differs from the number of its messages. */
+        MISCOUNTED
     }
 
     @Override

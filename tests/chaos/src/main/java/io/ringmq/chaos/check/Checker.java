@@ -5,6 +5,7 @@ import io.ringmq.chaos.history.HistoryFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -27,8 +28,9 @@ public final class Checker {
         RealTimeOrder.check(run, findings);
         Readers.check(run, findings);
         Replicas.check(run, findings);
-        Map<String, Long> ways =
-                run.seen().stream().collect(Collectors.groupingBy(Entry.Seen::way, Collectors.counting()));
+        Map<String, Long> ways = run.seen().stream()
+                .collect(Collectors.groupingBy(Entry.Seen::way, TreeMap::new, Collectors.counting()));
+        ways.putAll(Tables.check(history, findings));
         return new Report(counts(run, history), findings.counts(), findings.examples(), ways);
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param counts how many of what the history holds
  * @param anomalies how often each promise was broken; promises that were kept are absent
  * @param examples the first {@value Findings#MAX_EXAMPLES} anomalies of each kind
- * @param ways how many messages came by each way that does not walk the queues
+ * @param ways how many messages came by each way that does not walk the queues, and how the calls on a table ended
  */
 public record Report(Counts counts, Map<Anomaly.Kind, Long> anomalies, List<Anomaly> examples, Map<String, Long> ways) {
     /**

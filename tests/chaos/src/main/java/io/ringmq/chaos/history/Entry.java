@@ -59,6 +59,40 @@ public sealed interface Entry {
      */
     record LogPiece(String replica, String log, long offset, long bytes, long crc) implements Entry {}
 
+    /**
+     * A call on a key of a table has ended.
+     *
+     * @param expected the version that a write requires, 0 for an absent key; {@link #ANY} without a condition
+     * @param version that was read, or given to the write; 0 for none
+     * @param value that was read or put, each put its own; {@link #NO_VALUE} for none
+     */
+    record KeyCall(long fromNs, long toNs, String key, Kind kind, long expected, End end, long version, String value)
+            implements Entry {
+        public static final long ANY = -1;
+        public static final String NO_VALUE = "-";
+
+        /** What is asked. A delete always has a condition. */
+        public enum Kind {
+            GET,
+            PUT,
+            DELETE
+        }
+
+        /** How it ended. */
+        public enum End {
+            DONE,
+            CONFLICT,
+            REFUSED,
+            UNKNOWN
+        }
+    }
+
+    /** The watcher of the table was told of a change; a deletion has {@link KeyCall#NO_VALUE}. */
+    record Changed(long version, String key, String value) implements Entry {}
+
+    /** In the end, the counter of so many messages stood at a count. */
+    record Counted(long count, long messages, int kills) implements Entry {}
+
     /** Something that people want to read between the lines, such as a fault. */
     record Note(long timeNs, String text) implements Entry {}
 }

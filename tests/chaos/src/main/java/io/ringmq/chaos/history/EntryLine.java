@@ -20,6 +20,9 @@ import java.util.Map;
  *  O way id                                 owed to a way
  *  H replica queue offset id crc            held by a replica in the end
  *  L replica log offset bytes crc           a piece of a replica's log in the end
+ *  K from to key kind expected end version value    a call on a table
+ *  C version key value                      a change that the table's watcher saw
+ *  T count messages kills                   the counter in the end
  *  N time text...                           a note
  * </pre>
  */
@@ -69,6 +72,15 @@ public final class EntryLine {
         if (entry instanceof Entry.LogPiece e) {
             return line("L", e.replica(), e.log(), e.offset(), e.bytes(), e.crc());
         }
+        if (entry instanceof Entry.KeyCall e) {
+            return line("K", e.fromNs(), e.toNs(), e.key(), e.kind(), e.expected(), e.end(), e.version(), e.value());
+        }
+        if (entry instanceof Entry.Changed e) {
+            return line("C", e.version(), e.key(), e.value());
+        }
+        if (entry instanceof Entry.Counted e) {
+            return line("T", e.count(), e.messages(), e.kills());
+        }
         Entry.Note note = (Entry.Note) entry;
         return line("N", note.timeNs(), oneLine(note.text()));
     }
@@ -102,12 +114,27 @@ public final class EntryLine {
                 case "L" ->
                     new Entry.LogPiece(
                             name(words, 1), name(words, 2), number(words, 3), number(words, 4), number(words, 5));
+                case "K" -> keyCall(words);
+                case "C" -> new Entry.Changed(number(words, 1), name(words, 2), name(words, 3));
+                case "T" -> new Entry.Counted(number(words, 1), number(words, 2), Integer.parseInt(words.get(3)));
                 case "N" -> new Entry.Note(number(words, 1), rest(words, 2));
                 default -> throw new IllegalArgumentException("no kind of entry");
             };
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("not a line of a history: '" + text + "'", e);
         }
+    }
+
+    private Entry keyCall(List<String> words) {
+        return new Entry.KeyCall(
+                number(words, 1),
+                number(words, 2),
+                name(words, 3),
+                Entry.KeyCall.Kind.valueOf(words.get(4)),
+                number(words, 5),
+                Entry.KeyCall.End.valueOf(words.get(6)),
+                number(words, 7),
+                name(words, 8));
     }
 
     private static String line(Object... words) {

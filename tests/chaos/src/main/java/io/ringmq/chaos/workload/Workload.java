@@ -47,6 +47,7 @@ public final class Workload implements AutoCloseable {
     private final List<Loop> poppers = new ArrayList<>();
 
     private final List<Loop> readers = new ArrayList<>();
+    private @Nullable TableLoad tables;
 
     private Workload(LocalCluster cluster, Setting setting, Progress progress) {
         this.cluster = cluster;
@@ -144,6 +145,15 @@ public final class Workload implements AutoCloseable {
         senders.add(Loop.start("rereader", new Rereader(setting, wire, new Random(random.nextLong()), progress::end)));
     }
 
+    /** Adds the writers, the watcher and the counters of tables. The ring needs their feature level, and must have no users. */
+    public void addTables(WorkloadOptions options, RandomGenerator random) {
+        tables = new TableLoad(
+                cluster,
+                setting,
+                random,
+                options.betweenFates().plus(options.between().multipliedBy(5)));
+    }
+
     private ConsumeOutcome delivered(ReceivedMessage message) {
         progress.accept(new Entry.Delivered(
                 setting.nowNs(),
@@ -202,6 +212,9 @@ public final class Workload implements AutoCloseable {
      */
     public void finish() {
         senders.forEach(Loop::stop);
+        if (tables != null) {
+            tables.stop();
+        }
         senders.forEach(Loop::awaitEnd);
         cluster.await().pause(TimedSender.ALL_DELIVERED_AFTER);
         // If it does not come to that, the check names the messages.
@@ -209,6 +222,9 @@ public final class Workload implements AutoCloseable {
         poppers.forEach(Loop::stop);
         poppers.forEach(Loop::awaitEnd);
         consumer.close();
+        if (tables != null) {
+            tables.finish();
+        }
         new Inventory(cluster, setting, wire).take();
         readers.forEach(Loop::stop);
         readers.forEach(Loop::awaitEnd);
@@ -220,6 +236,9 @@ public final class Workload implements AutoCloseable {
         poppers.forEach(Loop::stop);
         readers.forEach(Loop::stop);
         consumer.close();
+        if (tables != null) {
+            tables.close();
+        }
         transactions.close();
         producer.close();
         wire.close();

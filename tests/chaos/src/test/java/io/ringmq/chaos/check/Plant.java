@@ -28,6 +28,18 @@ enum Plant {
                     && held.place().offset() >= some.place().offset());
         }
     },
+    A_KEY_CHANGES_BY_ITSELF(Anomaly.Kind.NOT_LINEARIZABLE) {
+        @Override
+        void spoil(List<Entry> history, Random random) {
+            history.add(new Entry.Changed(1, "key", "value"));
+        }
+    },
+    COUNTED_TWICE(Anomaly.Kind.MISCOUNTED) {
+        @Override
+        void spoil(List<Entry> history, Random random) {
+            history.add(new Entry.Counted(8, 7, 0));
+        }
+    },
     READ_AND_THEN_GONE(Anomaly.Kind.LOST) {
         @Override
         void spoil(List<Entry> history, Random random) {
