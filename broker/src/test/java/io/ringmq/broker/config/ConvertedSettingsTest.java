@@ -73,6 +73,8 @@ class ConvertedSettingsTest {
             fileReserveTime=48                          | UNCLEAR      | fileReservedTime=null
             fileReservedTime=48~fileReservedTime=24     | TAKEN        | fileReservedTime=24
             'aclEnable=true '                           | UNCLEAR      | accessControl=enforcing
+            autoCreateTopicEnable=no                    | UNCLEAR      | autoCreateTopicEnable=false
+            cleanFileForciblyEnable=0                   | UNCLEAR      | diskSpaceCleanForciblyRatio=100
             aclEnable=yes                               | UNCLEAR      | accessControl=null
             authenticationEnabled=TRUE                  | TAKEN        | accessControl=enforcing
             authorizationEnabled=false                  | NOT_NEEDED   | accessControl=null

@@ -74,7 +74,12 @@ final class BrokerConf {
         return Optional.of(value);
     }
 
+    /** RocketMQ reads whatever is not true as false, whatever the key's default is. */
     Optional<Boolean> flag(String key) {
+        if (has(key) && !value(key).matches("(?i)true|false")) {
+            decide(key, Verdict.UNCLEAR, "the value is not true or false, so it counts as false, as in RocketMQ");
+            return Optional.of(false);
+        }
         return read(key, "(?i)true|false", "true or false", false).map(Boolean::parseBoolean);
     }
 
