@@ -11,6 +11,7 @@ import io.ringmq.console.cluster.Cluster;
 import io.ringmq.console.cluster.Inquiry;
 import io.ringmq.console.inspect.Json;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.RingMark;
 import io.ringmq.remoting.header.DeadLetterHeaders.HandleDeadLettersResponseHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -50,7 +51,8 @@ class ChangeTest {
 
     private CompletableFuture<Command> answer(String address, Command request) {
         if (address.equals("ns")) {
-            return CompletableFuture.completedFuture(done(request).withBody(RINGS.getBytes(StandardCharsets.UTF_8)));
+            Command listing = done(request).withBody(RINGS.getBytes(StandardCharsets.UTF_8));
+            return CompletableFuture.completedFuture(RingMark.namingForeign(listing, List.of()));
         }
         asked.add(address + " " + request.code());
         UnaryOperator<Command> ring = rings.get(address);
