@@ -141,8 +141,9 @@ public final class TopicFeature implements Feature {
         if (topic == null) {
             throw new CommandException(ResponseCode.TOPIC_NOT_EXIST, "No topic in this broker. topic: " + name);
         }
-        responder.reply(request.reply(ResponseCode.SUCCESS, null)
-                .withBody(Bodies.of(topic).encode()));
+        Command answer = request.reply(ResponseCode.SUCCESS, null)
+                .withBody(Bodies.of(topic).encode());
+        responder.reply(topic.compacted() ? answer.withField(GetTopicConfigHeader.COMPACTED, "true") : answer);
     }
 
     /** GET_SYSTEM_TOPIC_LIST_FROM_BROKER (305): the names of the broker's own topics. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableAdmin {
     private static final TopicOptions TABLE =
-            TopicOptions.none().withQueues(1).withAttribute("cleanup.policy", "COMPACTION");
+            Topics.compacted(TopicOptions.none().withQueues(1));
 
     private final Cluster cluster;
 
@@ -116,11 +116,15 @@ public final class TableAdmin {
         }
         Ring ring = wanted == null ? rings.get(0) : cluster.ring(wanted);
         return cluster.in(ring, () -> {
-            // A ring without tables would take the attribute, and make a plain topic.
-            var unused = Ring.successful(ring.ask(page("", 1)));
+            requireCompaction(ring);
             ring.change(Topics.put(TopicOptions.defaults(table), TABLE));
             return true;
         });
+    }
+
+    /** A ring without tables would take the attribute, and make a plain topic. */
+    static void requireCompaction(Ring ring) {
+        var unused = Ring.successful(ring.ask(page("", 1)));
     }
 
     private void requireSame(String table, Map<Ring, ?> having, @Nullable String wanted) {

@@ -9,6 +9,7 @@ import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -118,6 +119,48 @@ public final class Topics {
                 })
                 .changed()
                 .containsValue(true);
+    }
+
+    /**
+     * As {@link #create(String, TopicOptions)}, for a topic that keeps the last message of each key for good.
+     *
+     * @throws AdminException {@link Reason#REFUSED} if a ring's release or feature level has no such topics; {@link
+     *     Reason#ALREADY_EXISTS} also if the topic exists and is not compacted. Nothing is changed then
+     */
+    public boolean createCompacted(String topic, TopicOptions options) {
+        Names.topic(topic);
+        Objects.requireNonNull(options, "the options are null");
+        Map<Ring, Optional<Boolean>> before = cluster.each(ring -> {
+                    TableAdmin.requireCompaction(ring);
+                    return isCompacted(ring, topic);
+                })
+                .all();
+        if (before.containsValue(Optional.of(false))) {
+            throw new AdminException(
+                    Reason.ALREADY_EXISTS, "topic '" + topic + "' exists, and is not compacted; choose another name");
+        }
+        return create(topic, compacted(options));
+    }
+
+    static TopicOptions compacted(TopicOptions options) {
+        return options.withAttribute(TopicConfig.CLEANUP_POLICY, TopicConfig.COMPACTION);
+    }
+
+    /**
+     * Whether every ring that has a topic compacts it; {@link Reason#NOT_FOUND} if none has it. The attribute {@code cleanup.policy}
+     * does not tell, since a topic from before feature level 3 may carry it.
+     */
+    public boolean isCompacted(String topic) {
+        Names.topic(topic);
+        return !Answers.allFound(cluster.each(ring -> isCompacted(ring, topic)), "topic", topic)
+                .containsValue(false);
+    }
+
+    private static Optional<Boolean> isCompacted(Ring ring, String topic) {
+        Command answer = ring.ask(Command.request(RequestCode.GET_TOPIC_CONFIG, new GetTopicConfigHeader(topic)));
+        return answer.code() == ResponseCode.TOPIC_NOT_EXIST
+                ? Optional.empty()
+                : Optional.of(Ring.successful(answer).fields().containsKey(GetTopicConfigHeader.COMPACTED));
     }
 
     /**

@@ -73,6 +73,9 @@ public final class TopicHeaders {
 
     /** Header of the request 351, GET_TOPIC_CONFIG. */
     public record GetTopicConfigHeader(String topic) implements Header {
+        /** RingMQ's own field of the answer, which only that about a compacted topic has. */
+        public static final String COMPACTED = "compacted";
+
         public static GetTopicConfigHeader parse(Command command) {
             HeaderReader in = new HeaderReader(command);
             return new GetTopicConfigHeader(in.name("topic"));

@@ -1,6 +1,7 @@
 package io.ringmq.cli.admin;
 
 import io.ringmq.cli.session.Cluster;
+import io.ringmq.cli.session.CommandException;
 import io.ringmq.cli.session.Session;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.AdminBuilder;
@@ -15,7 +16,8 @@ import picocli.CommandLine.Option;
 
 /** The options that narrow a command to some rings, as a mixin, and the way to those rings. */
 final class Scope {
-    private static final Pattern MISSING = Pattern.compile("there is no (topic|group|user) '");
+    private static final Pattern MISSING = Pattern.compile("there is no (topic|table|group|user) '");
+    private static final Pattern UNCHANGEABLE = Pattern.compile("^table |choose another name$");
 
     @Option(
             names = "--ring",
@@ -38,8 +40,26 @@ final class Scope {
 
     /** Does some work with a client, and adds the next step on the command line to what it fails with. */
     void run(Session session, Work work) throws IOException {
+        run(session, rings, work);
+    }
+
+    /** As {@link #run(Session, Work)}, for work that changes {@link #onlyRing} but has to look into all. */
+    void runInAllRings(Session session, Work work) throws IOException {
+        run(session, List.of(), work);
+    }
+
+    /** Null if none is named. */
+    @Nullable
+    String onlyRing() {
+        if (rings.size() > 1) {
+            throw CommandException.usage("a table is in one ring; name one with --ring");
+        }
+        return rings.isEmpty() ? null : rings.get(0);
+    }
+
+    private void run(Session session, List<String> asked, Work work) throws IOException {
         Cluster way = session.cluster();
-        AdminBuilder builder = Admin.builder().timeout(way.timeout()).rings(rings);
+        AdminBuilder builder = Admin.builder().timeout(way.timeout()).rings(asked);
         way.configure(builder::nameservers, builder::tls, builder::credentials);
         if (cluster != null) {
             builder.cluster(cluster);
@@ -59,7 +79,10 @@ final class Scope {
         Matcher missing = MISSING.matcher(text);
         return switch (failure.reason()) {
             case NOT_FOUND -> missing.find() ? seeOrCreate(missing.group(1)) : "";
-            case ALREADY_EXISTS -> "; use 'ringmq " + text.substring(0, text.indexOf(' ')) + " change'";
+            case ALREADY_EXISTS ->
+                UNCHANGEABLE.matcher(text).find()
+                        ? ""
+                        : "; use 'ringmq " + text.substring(0, text.indexOf(' ')) + " change'";
             case FORBIDDEN -> way.credentials() == null ? "; name a user with --credentials FILE or a profile" : "";
             case REFUSED -> text.endsWith("the cluster that you mean") ? " with --cluster" : "";
             case UNAVAILABLE ->

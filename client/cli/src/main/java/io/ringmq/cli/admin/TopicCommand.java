@@ -87,6 +87,7 @@ public final class TopicCommand {
             session.output()
                     .print(new Fields()
                             .with("name", name)
+                            .with("compacted", admin.topics().isCompacted(name))
                             .with("messages", topic.summary().messages())
                             .with("inPerSecond", Figures.rate(topic.summary().inPerSecond()))
                             .with("groups", topic.summary().groups())
@@ -111,6 +112,8 @@ public final class TopicCommand {
     void create(
             @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "letters, digits, - and _")
                     List<String> names,
+            @Option(names = "--compacted", description = "keep the last message of each key for good")
+                    boolean compacted,
             @Mixin TopicFlags flags,
             @Mixin Scope scope)
             throws IOException {
@@ -118,7 +121,9 @@ public final class TopicCommand {
         flags.noteUnknownAttributes(session.output());
         scope.run(session, admin -> {
             for (String name : names) {
-                boolean created = admin.topics().create(name, options);
+                boolean created = compacted
+                        ? admin.topics().createCompacted(name, options)
+                        : admin.topics().create(name, options);
                 session.output()
                         .done(
                                 created ? "Created topic " + name + "." : "Topic " + name + " exists already.",

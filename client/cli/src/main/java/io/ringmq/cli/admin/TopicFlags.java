@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 final class TopicFlags {
     private static final String TYPES = "priority, normal, fifo, delay, transaction, mixed, unspecified";
     private static final List<String> ACCESS = List.of("read-write", "read-only", "write-only", "none");
-    private static final List<String> KNOWN_ATTRIBUTES = List.of("deduplication", "message.type");
+    private static final List<String> KNOWN_ATTRIBUTES =
+            List.of("deduplication", "message.type", TopicConfig.CLEANUP_POLICY, "delete.retention.ms");
 
     @Option(
             names = {"-q", "--queues"},
@@ -50,7 +51,7 @@ final class TopicFlags {
         attributes.forEach((name, value) -> {
             if (!value.isEmpty() && !KNOWN_ATTRIBUTES.contains(name) && !name.equals(TopicConfig.LATE_SENDS)) {
                 output.note("The attribute '" + name + "' has no effect: brokers act only on "
-                        + String.join(" and ", KNOWN_ATTRIBUTES) + ". '--attribute " + name + "=' removes it.");
+                        + String.join(", ", KNOWN_ATTRIBUTES) + ". '--attribute " + name + "=' removes it.");
             }
         });
     }

@@ -4,6 +4,7 @@ import io.ringmq.cli.admin.AclCommand;
 import io.ringmq.cli.admin.DeadLettersCommand;
 import io.ringmq.cli.admin.GroupCommand;
 import io.ringmq.cli.admin.MessageCommand;
+import io.ringmq.cli.admin.TableCommand;
 import io.ringmq.cli.admin.TopicCommand;
 import io.ringmq.cli.admin.UserCommand;
 import io.ringmq.cli.consume.ConsumeCommand;
@@ -20,6 +21,7 @@ final class Commands {
             "produce",
             "consume",
             "topic",
+            "table",
             "group",
             "dead-letters",
             "message",
@@ -42,6 +44,7 @@ final class Commands {
             case "produce" -> new ProduceCommand(session);
             case "consume" -> new ConsumeCommand(session);
             case "topic" -> new TopicCommand(session);
+            case "table" -> new TableCommand(session);
             case "group" -> new GroupCommand(session);
             case "dead-letters" -> new DeadLettersCommand(session);
             case "message" -> new MessageCommand(session);

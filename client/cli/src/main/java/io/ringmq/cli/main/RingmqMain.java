@@ -64,8 +64,9 @@ public final class RingmqMain {
         System.setProperty("slf4j.internal.verbosity", "WARN");
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", level.isBlank() ? "off" : level);
         if (level.isBlank() || level.equals("off")) {
-            // Only the reader knows of a ring that falls silent while a topic is followed, and of its return.
+            // Only a reader or a watch knows of a ring that falls silent while it is followed.
             System.setProperty("org.slf4j.simpleLogger.log.io.ringmq.client.reader", "info");
+            System.setProperty("org.slf4j.simpleLogger.log.io.ringmq.client.table.Watch", "warn");
             System.setProperty("org.slf4j.simpleLogger.showThreadName", "false");
             System.setProperty("org.slf4j.simpleLogger.showLogName", "false");
         }

@@ -10,6 +10,15 @@ public final class CommandException extends RuntimeException {
     /** The exit code of a command line that makes no sense; nothing was done. */
     public static final int USAGE = 2;
 
+    /** The exit code if a table lacks the key. */
+    public static final int ABSENT = 4;
+
+    /** The exit code of a write whose condition does not hold; nothing was stored. */
+    public static final int CONFLICT = 5;
+
+    /** The exit code of a write to a table that takes effect once or not at all. */
+    public static final int UNKNOWN_OUTCOME = 6;
+
     private final int exitCode;
 
     public CommandException(String message) {
@@ -20,7 +29,7 @@ public final class CommandException extends RuntimeException {
         this(FAILED, message, cause);
     }
 
-    private CommandException(int exitCode, String message, @Nullable Throwable cause) {
+    public CommandException(int exitCode, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;
     }

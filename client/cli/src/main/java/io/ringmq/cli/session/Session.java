@@ -86,15 +86,24 @@ public final class Session {
      * @param mayCreate whether brokers that create topics on first use would do so for this command
      */
     public Cluster clusterWith(String topic, boolean mayCreate) throws IOException {
+        return clusterWith("topic", topic, mayCreate);
+    }
+
+    /** As {@link #clusterWith(String, boolean)}, for a command that needs a table. */
+    public Cluster clusterWithTable(String table) throws IOException {
+        return clusterWith("table", table, false);
+    }
+
+    private Cluster clusterWith(String kind, String topic, boolean mayCreate) throws IOException {
         String reason = TopicNames.reasonInvalid(topic);
         if (reason != null) {
-            throw CommandException.usage("topic '" + topic + "': " + reason);
+            throw CommandException.usage(kind + " '" + topic + "': " + reason);
         }
         Cluster cluster = cluster();
         List<String> topics = mayCreate ? List.of(topic, TopicNames.AUTO_CREATE_TEMPLATE) : List.of(topic);
         if (options.timeout == null && TopicProbe.areMissing(settings(), cluster.credentials(), topics)) {
-            throw new CommandException("there is no topic '" + topic + "' at " + cluster.nameservers()
-                    + "; see 'ringmq topic list', or create it with 'ringmq topic create " + topic + "'");
+            throw new CommandException("there is no " + kind + " '" + topic + "' at " + cluster.nameservers()
+                    + "; see 'ringmq " + kind + " list', or create it with 'ringmq " + kind + " create " + topic + "'");
         }
         return cluster;
     }
