@@ -16,6 +16,7 @@ import {
   Play,
   SlidersHorizontal,
   Sun,
+  Table2,
   Timer,
   Users,
 } from "lucide-preact";
@@ -34,6 +35,7 @@ import { MessagesPage } from "./pages/messages";
 import { OverviewPage } from "./pages/overview";
 import { RingsPage } from "./pages/rings";
 import { SettingsPage } from "./pages/settings";
+import { TablePage, TablesPage } from "./pages/tables";
 import { TopicPage, TopicsPage } from "./pages/topics";
 import { UsersPage } from "./pages/users";
 import { TimerPage, TimersPage, TransactionPage, TransactionsPage } from "./pages/waiting";
@@ -53,6 +55,7 @@ const SECTIONS: Section[] = [
   { path: "", title: "Overview", Icon: Gauge, Index: OverviewPage },
   { path: "rings", title: "Rings", Icon: Orbit, Index: RingsPage, Details: RingsPage },
   { path: "topics", title: "Topics", Icon: Layers, Index: TopicsPage, Details: TopicPage },
+  { path: "tables", title: "Tables", Icon: Table2, Index: TablesPage, Details: TablePage },
   { path: "groups", title: "Groups", Icon: Users, Index: GroupsPage, Details: GroupPage },
   { path: "messages", title: "Messages", Icon: Mail, Index: MessagesPage, Details: MessagePage },
   { path: "dead-letters", title: "Dead letters", Icon: MailX, Index: DeadLettersPage, Details: DeadLettersOfGroup },

@@ -63,7 +63,15 @@ export function Check({ label, name, checked }: { label: string; name: string; c
   );
 }
 
-export function TextArea({ label, ...attributes }: { label: Phrase; name: string; rows: number; required?: boolean }) {
+interface TextAreaProps {
+  label: Phrase;
+  name: string;
+  rows: number;
+  required?: boolean;
+  defaultValue?: string;
+}
+
+export function TextArea({ label, ...attributes }: TextAreaProps) {
   const id = useId();
   return (
     <div class="field">

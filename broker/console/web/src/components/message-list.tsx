@@ -11,6 +11,13 @@ import { type Column, column, figure, PAGE_SIZE, Pager, Table } from "./table";
 
 export const messageKey = ({ ring, position }: Pick<Message, "ring" | "position">) => `${ring} / ${position}`;
 
+export const BodyPreview = ({ body }: Pick<Message, "body">) =>
+  body.text === null ? (
+    <Badge tone="neutral">{t(body.compressed ? "Compressed" : "Binary")}</Badge>
+  ) : (
+    <code class="clipped">{body.text}</code>
+  );
+
 const COLUMNS: Column<Message>[] = [
   column("Stored", ({ topic, ring, position, storedAt }) => (
     <a class="unbroken" href={href(["messages", topic], { ring, position })}>
@@ -25,13 +32,7 @@ const COLUMNS: Column<Message>[] = [
   figure("Offset", (message) => message.offset),
   column("Tag", ({ tag }) => <span class="clipped short">{tag}</span>),
   column("Keys", ({ keys }) => <span class="clipped short">{keys.join(" ")}</span>),
-  column("Body", ({ body }) =>
-    body.text === null ? (
-      <Badge tone="neutral">{t(body.compressed ? "Compressed" : "Binary")}</Badge>
-    ) : (
-      <code class="clipped">{body.text}</code>
-    ),
-  ),
+  column("Body", ({ body }) => <BodyPreview body={body} />),
   figure("Size", ({ body }) => bytes(body.bytes)),
 ];
 

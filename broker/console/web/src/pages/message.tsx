@@ -7,7 +7,7 @@ import type { Located, Message } from "../api/types";
 import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { column, Table } from "../components/table";
 import { bytes, hexDump, indentJson, instant, plain } from "../format";
-import { t } from "../i18n/text";
+import { type Phrase, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { LetterState, OriginalTopic } from "./dead-letters";
 import { Receipts } from "./receipts";
@@ -29,7 +29,7 @@ export function MessagePage({ name: topic }: { name: string }) {
               <Summary {...data.message} />
               <Place {...data} />
             </div>
-            <Body key={data.message.offsetId} {...data.message} />
+            <Body key={data.message.offsetId} file={data.message.offsetId} body={data.message.body} />
             {data.message.handled === null && <Receipts {...data.message} />}
             <Card title={t("Properties")}>
               <Facts items={Object.entries(data.message.properties)} />
@@ -105,13 +105,14 @@ function decode(base64: string) {
   return { data, shown, views: { Text: text, JSON: indentJson(text), Hex: hexDump(shown) } };
 }
 
-export function Body({ body, offsetId }: Message) {
+/** `file` names the download. */
+export function Body({ body, file, title = "Body" }: { body: Message["body"]; file: string; title?: Phrase }) {
   const { data, shown, views } = useMemo(() => decode(body.base64), [body.base64]);
   const readable = views.JSON === null ? "Text" : "JSON";
   const [view, setView] = useState<(typeof VIEWS)[number]>(body.text === null ? "Hex" : readable);
   return (
     <Card
-      title={t("Body")}
+      title={t(title)}
       aside={
         <>
           <small>{bytes(body.bytes)}</small>
@@ -126,7 +127,7 @@ export function Body({ body, offsetId }: Message) {
               {t(each)}
             </button>
           ))}
-          <button type="button" onClick={() => save(`${offsetId}${body.truncated ? "-partial" : ""}.bin`, data)}>
+          <button type="button" onClick={() => save(`${file}${body.truncated ? "-partial" : ""}.bin`, data)}>
             <Download />
             {t("Download")}
           </button>

@@ -166,7 +166,7 @@ function WaitingMessage({ topic, kind }: { topic: string; kind: Kind }) {
                 ]}
               />
             </Card>
-            <Body key={message.offsetId} {...message} />
+            <Body key={message.offsetId} file={message.offsetId} body={message.body} />
             <Card title={t("Properties")}>
               <Facts items={Object.entries(message.properties)} />
             </Card>

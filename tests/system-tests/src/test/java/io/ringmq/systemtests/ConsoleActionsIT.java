@@ -89,6 +89,11 @@ class ConsoleActionsIT {
     }
 
     @Test
+    void aTableIsCreatedWrittenReadAndWatched() {
+        new TablesHttpWalk(node, stranger).run();
+    }
+
+    @Test
     void aGroupIsCreatedChangedAndDeleted() {
         ApiClient owner = node.user("grouper", "Create,Get,Delete Group:billing");
         act(owner, "create-group", "{'name':'billing','maxRetries':3}");

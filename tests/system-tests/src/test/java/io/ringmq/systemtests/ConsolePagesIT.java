@@ -306,9 +306,9 @@ class ConsolePagesIT {
                 },
                 "wanted");
         tab.inspect("messages");
-        find("By key", "Key", "wanted");
-        find("By id", "Message id", receipt.messageId());
-        find("By position", "Offset", "60");
+        tab.findMessage("By key", "Key", "wanted", "wanted");
+        tab.findMessage("By id", "Message id", receipt.messageId(), "wanted");
+        tab.findMessage("By position", "Offset", "60", "wanted");
         tab.rows("Messages").getByRole(AriaRole.LINK).click();
         tab.ask(() -> tab.page().reload(), "\"order\": 9007199254740993,");
         assertThat(tab.rows("Replicas")).hasCount(3);
@@ -324,13 +324,6 @@ class ConsolePagesIT {
         producer.send(Message.of("payments", new byte[] {-1, 0}));
         assertThat(tab.rows("Messages").first()).containsText("Binary");
         assertThat(tab.rows("Messages")).hasCount(100);
-    }
-
-    private void find(String way, String field, String value) {
-        tab.follow(way);
-        tab.field(field).fill(value);
-        tab.ask(() -> tab.press("Find"), "wanted");
-        assertThat(tab.rows("Messages")).hasCount(1);
     }
 
     @Test
@@ -385,6 +378,13 @@ class ConsolePagesIT {
 
     @Test
     @Order(8)
+    void aTableIsBrowsedEditedAndWatched() throws IOException {
+        logInAt("tables");
+        new TablesPageWalk(tab, nameserver).run();
+    }
+
+    @Test
+    @Order(9)
     void whatDoesNotExistIsNamed() {
         tab.ask(() -> tab.reload("<i>"), "There is no page <i>.");
         tab.ask(() -> tab.reload("topics/<i>"), "There is no topic <i>.");
@@ -396,7 +396,7 @@ class ConsolePagesIT {
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void aNodeThatHangsIsUnknownAndNotZero() {
         tab.open("rings");
         tab.sees("Healthy");
@@ -416,7 +416,7 @@ class ConsolePagesIT {
     }
 
     @Test
-    @Order(10)
+    @Order(11)
     void keyboardAndSmallScreensWorkAndChoicesLast() {
         tab.open("");
         tab.settle();
@@ -441,7 +441,7 @@ class ConsolePagesIT {
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     void firstPagesOfTenThousandAreSmallAndQuick() throws IOException {
         try (Crowd crowd = new Crowd(cluster)) {
             for (String route : List.of("", "topics", "groups?sort=lag&order=desc")) {

@@ -182,6 +182,14 @@ final class ConsoleTab implements AutoCloseable {
         assertTrue(came, () -> answer + " is not in: " + main().innerText());
     }
 
+    /** Searches on the page of messages, and expects one with this key. */
+    void findMessage(String way, String field, String value, String key) {
+        follow(way);
+        field(field).fill(value);
+        ask(() -> press("Find"), key);
+        assertThat(rows("Messages")).hasCount(1);
+    }
+
     void askInDialog(Locator opener, String answer) {
         ask(
                 () -> {

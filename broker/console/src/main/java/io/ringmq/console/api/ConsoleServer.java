@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Serves the console: checks origin, session and rights of a request, and answers it on a worker. Thread-safe. */
 public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private static final String PREFIX = "/api/v1/";
+    private static final String WATCH = "table/watch";
     private static final int WORKERS = 8;
 
     /** Requests beyond this many that wait, or that have waited this long, are answered "busy". */
@@ -49,6 +51,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private final StaticPages pages = new StaticPages("/io/ringmq/console/web/");
     private final Map<String, Map<String, Route>> routes = new HashMap<>();
     private final ThreadPoolExecutor workers;
+    private final Watchers watchers = new Watchers(ConsoleServer::busy, daemons("console-watch"));
 
     private enum Right {
         READ,
@@ -79,18 +82,23 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         restarts = new Restarts(cluster, directory.resolve("rolling-restart.json"));
         history = new History(directory.resolve("console-history.json"));
         workers = new ThreadPoolExecutor(
-                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "console");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), daemons("console"));
         workers.allowCoreThreadTimeOut(true);
         routeQuestions();
         routeActions();
         routeTopicsAndGroups();
         routeMessages();
+        routeTables();
         routeUsers(new Users(accounts));
         restarts.resume();
+    }
+
+    private static ThreadFactory daemons(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 
     private void routeQuestions() {
@@ -172,6 +180,18 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         change("dismiss-all", letters::dismissAll, "group", "until", "dryRun");
     }
 
+    private void routeTables() {
+        get("tables", TableCatalog::list, "after", "limit");
+        get("table", TableCatalog::describe, "name");
+        change("create-table", TableCatalog::create, "name", "ring");
+        change("delete-table", TableCatalog::delete, "name");
+        get("table/key", TableKeys::get, "table", "key");
+        get("table/keys", TableKeys::range, "table", "prefix", "after", "limit", "preview");
+        get(WATCH, TableWatch::next, "table", "prefix", "cursor", "waitSeconds", "image", "preview");
+        change("put-key", TableKeys::put, "table", "key", "text", "base64", "ifVersion", "ttlMs");
+        change("delete-key", TableKeys::delete, "table", "key", "ifVersion");
+    }
+
     private void routeUsers(Users users) {
         get("users", users::list, "search", "offset", "limit");
         get("user", users::details, "name");
@@ -222,10 +242,14 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<HttpResponse> handle(HttpRequest request) {
+        if (request.path().equals(PREFIX + WATCH)) {
+            return watchers.serve(data -> respond(request, data)).thenApply(ConsoleServer::secured);
+        }
         long cameMs = cluster.uptimeMs();
         try {
             return CompletableFuture.supplyAsync(
-                    () -> secured(cluster.uptimeMs() - cameMs > MAX_WAIT_MS ? busy() : respond(request)), workers);
+                    () -> secured(cluster.uptimeMs() - cameMs > MAX_WAIT_MS ? busy() : respond(request, data -> {})),
+                    workers);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(secured(busy()));
         }
@@ -237,13 +261,14 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 .withHeader("Referrer-Policy", "same-origin");
     }
 
-    private HttpResponse respond(HttpRequest request) {
+    /** @param read gets the data of a request that changes nothing */
+    private HttpResponse respond(HttpRequest request, Consumer<@Nullable Object> read) {
         try {
             if (!request.path().startsWith("/api/")) {
                 return pages.serve(request);
             }
             requireSameOrigin(request);
-            return request.path().equals(PREFIX + "session") ? session(request) : api(request);
+            return request.path().equals(PREFIX + "session") ? session(request) : api(request, read);
         } catch (ApiException e) {
             return failure(e.status(), e.text());
         } catch (AdminException e) {
@@ -282,7 +307,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         return answer(changed.session(), List.of()).withHeader("Set-Cookie", changed.cookie());
     }
 
-    private HttpResponse api(HttpRequest request) {
+    private HttpResponse api(HttpRequest request, Consumer<@Nullable Object> read) {
         Map<String, Route> methods = routes.get(request.path());
         if (methods == null) {
             throw ApiException.notFound("page", request.path());
@@ -297,7 +322,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         }
         Parameters given = Parameters.of(request, route.parameters());
         return route.right() == Right.READ || given.flag("dryRun")
-                ? call(route, account, given, data -> {})
+                ? call(route, account, given, read)
                 : audited(request, route, account, given);
     }
 
@@ -341,7 +366,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     }
 
     private static HttpResponse busy() {
-        return failure(503, Phrase.BUSY.with());
+        return failure(503, Phrase.BUSY.with()).withHeader("Retry-After", "1");
     }
 
     private static HttpResponse failure(int status, Text error) {
@@ -352,6 +377,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     public void close() {
         history.close();
         workers.shutdownNow();
+        watchers.close();
         restarts.close();
     }
 }

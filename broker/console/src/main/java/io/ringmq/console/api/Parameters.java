@@ -5,6 +5,8 @@ import io.ringmq.console.cluster.Phrase;
 import io.ringmq.console.inspect.Json;
 import io.ringmq.console.inspect.Queries;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.http.HttpRequest;
 import java.math.BigInteger;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The parameters of a request, from its query or its JSON body. Every method throws an error that names the parameter. */
 final class Parameters {
     private static final int MAX_TEXT = 4_096;
-    private static final List<String> UNAUDITED = List.of("secret", "body", "properties");
+    private static final List<String> UNAUDITED = List.of("secret", "body", "properties", "text", "base64");
 
     private final Map<?, ?> values;
 
@@ -56,6 +58,11 @@ final class Parameters {
         return values.get(name) != null && !"".equals(values.get(name));
     }
 
+    /** Whether it is given, even as null or empty. */
+    boolean names(String name) {
+        return values.containsKey(name);
+    }
+
     /** Any text, which no error repeats. */
     String secret(String name) {
         Object value = values.get(name);
@@ -86,6 +93,36 @@ final class Parameters {
             return text;
         }
         throw ApiException.badParameter(name, "must be a text that is not empty");
+    }
+
+    /** As {@link #content}, but it may be empty, and UTF-8 can hold it as it is. */
+    String exact(String name) {
+        if (values.get(name) instanceof String text
+                && StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            return text;
+        }
+        throw ApiException.badParameter(name, "must be a text, without half a surrogate pair");
+    }
+
+    /** The key of a table. */
+    String key(String name) {
+        if (!has(name)) {
+            throw ApiException.badParameter(name, "is missing");
+        }
+        String key = exact(name);
+        if (key.getBytes(StandardCharsets.UTF_8).length > RowProperties.MAX_KEY_BYTES) {
+            throw ApiException.badParameter(
+                    name, "must have at most " + RowProperties.MAX_KEY_BYTES + " bytes in UTF-8");
+        }
+        if (key.indexOf(MessageProperties.NAME_VALUE_SEPARATOR) >= 0
+                || key.indexOf(MessageProperties.ENTRY_SEPARATOR) >= 0) {
+            throw ApiException.badParameter(name, "has U+0001 or U+0002, which no key can have");
+        }
+        return key;
+    }
+
+    String keyOrEmpty(String name) {
+        return has(name) ? key(name) : "";
     }
 
     /** @param rule throws IllegalArgumentException with what is wrong */
@@ -200,7 +237,7 @@ final class Parameters {
         throw ApiException.badParameter(name, "must be an array of 1 to " + Queries.MAX_ITEMS + " items");
     }
 
-    /** As JSON, for the audit log: without secrets and the content of messages. */
+    /** As JSON, for the audit log: without secrets, the content of messages and the values of keys. */
     @Override
     public String toString() {
         Map<Object, Object> shown = new LinkedHashMap<>(values);

@@ -54,7 +54,7 @@ final class TopicActions {
                 .toList();
     }
 
-    private static Command read(String name) {
+    static Command read(String name) {
         return Command.request(RequestCode.GET_TOPIC_CONFIG, new GetTopicConfigHeader(name));
     }
 
@@ -104,6 +104,22 @@ final class TopicActions {
                         before.topicSysFlag(),
                         before.order(),
                         given.has(DEDUPLICATION) ? attribute : null));
+    }
+
+    static Command tableCreation(String name) {
+        TopicConfig table = TopicConfig.of(name, 1, READ | WRITE);
+        return Command.request(
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                new CreateTopicHeader(
+                        name,
+                        TopicNames.AUTO_CREATE_TEMPLATE,
+                        1,
+                        1,
+                        table.perm(),
+                        table.topicFilterType(),
+                        table.topicSysFlag(),
+                        false,
+                        "+" + TopicConfig.CLEANUP_POLICY + "=" + TopicConfig.COMPACTION));
     }
 
     static Change delete(Inquiry inquiry, Parameters given) {

@@ -44,6 +44,13 @@ public final class Inquiry {
         this.asUser = asUser;
     }
 
+    /** Asks the same rings with the rights of this node. The user must not get what it learns. */
+    public Inquiry asNode() {
+        Inquiry own = new Inquiry(cluster, request -> request);
+        own.topology = topology();
+        return own;
+    }
+
     /** The same for all questions. */
     public Topology topology() {
         return topology == null ? look(MAX_LOOK_AGE_MS) : topology;
@@ -100,10 +107,15 @@ public final class Inquiry {
 
     /** Asks one leader, and leaves the judgement of its reply to the caller. */
     public CompletableFuture<Reply> leader(String ring, Command request) {
+        return leader(ring, request, 0);
+    }
+
+    /** As above, with a request that the leader may hold for some time. */
+    public CompletableFuture<Reply> leader(String ring, Command request, long holdMs) {
         String address = topology().leaders().get(topology().ring(ring).name());
         return address == null
-                ? CompletableFuture.completedFuture(Reply.none(NO_LEADER))
-                : cluster.ask(address, asUser.apply(request), TIMEOUT_MS);
+                ? CompletableFuture.completedFuture(Reply.unsent(NO_LEADER))
+                : cluster.ask(address, asUser.apply(request), holdMs + TIMEOUT_MS);
     }
 
     /** Asks every replica of some rings that is alive. Returns the answers by client address. */

@@ -20,6 +20,8 @@ public enum Phrase {
     BAD_METHOD("This path takes {allowed}."),
     NOT_JSON("Send the body as application/json."),
     REFUSED("Not done: {detail}"),
+    CONFLICT("Not done: key {key} has version {version}, not {expected}. An absent key has version 0."),
+    UNKNOWN_OUTCOME("The write may or may not take effect: {detail}"),
     BUSY("The console has too many requests. Try again."),
     UNAVAILABLE("The cluster did not answer: {detail}"),
     INTERNAL("The console has failed. See the log of this node."),

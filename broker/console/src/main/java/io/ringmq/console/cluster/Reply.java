@@ -13,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code of the response; SERVICE_NOT_AVAILABLE also if there was none
  * @param remark why it failed
+ * @param unanswered whether the request may have reached the node, and no response came
  */
-public record Reply(int code, String remark, Map<String, String> fields, ByteBuffer body) {
+public record Reply(int code, String remark, Map<String, String> fields, ByteBuffer body, boolean unanswered) {
     static Reply none(String why) {
-        return new Reply(ResponseCode.SERVICE_NOT_AVAILABLE, why, Map.of(), Command.EMPTY_BODY);
+        return new Reply(ResponseCode.SERVICE_NOT_AVAILABLE, why, Map.of(), Command.EMPTY_BODY, true);
+    }
+
+    static Reply unsent(String why) {
+        return new Reply(ResponseCode.SERVICE_NOT_AVAILABLE, why, Map.of(), Command.EMPTY_BODY, false);
     }
 
     static Reply of(@Nullable Command answer, @Nullable Throwable failure) {
@@ -25,7 +30,8 @@ public record Reply(int code, String remark, Map<String, String> fields, ByteBuf
                     answer.code(),
                     Objects.requireNonNullElse(answer.remark(), "code " + answer.code()),
                     answer.fields(),
-                    answer.body());
+                    answer.body(),
+                    false);
         }
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return none(cause == null || cause.getMessage() == null ? "no answer in time" : cause.getMessage());

@@ -93,7 +93,8 @@ public record Message(
      * @param compressed whether it is still compressed, because it could not be decompressed
      */
     public record Body(int bytes, boolean truncated, boolean compressed, String base64) {
-        static Body of(int sysFlag, ByteBuffer stored, int maxBytes) {
+        /** Up to {@code maxBytes} of a stored body. */
+        public static Body of(int sysFlag, ByteBuffer stored, int maxBytes) {
             boolean compressed = (sysFlag & SysFlags.COMPRESSED) != 0;
             byte[] inflated = compressed ? CompressedBodies.beginning(sysFlag, stored, maxBytes + 1) : null;
             ByteBuffer content = inflated == null ? stored.duplicate() : ByteBuffer.wrap(inflated);

@@ -1,0 +1,95 @@
+package io.ringmq.systemtests;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.microsoft.playwright.options.AriaRole;
+import io.ringmq.client.table.Entry;
+import io.ringmq.client.table.Table;
+import io.ringmq.client.table.Tables;
+import io.ringmq.client.table.Write;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** A person who has logged in at the page of tables, and a program that writes to the same table. */
+record TablesPageWalk(ConsoleTab tab, String nameserver) {
+    private static final String KEY = "shop/../<i>货币</i> ?#%";
+    private static final String MARKUP = "<script>1</script>&amp;";
+
+    void run() {
+        tab.press("Create a table");
+        tab.field("Name").fill("config");
+        save("Create", "The table is created.");
+        tab.sees("Waiting for changes");
+        try (Tables tables = Tables.builder()
+                .nameservers(nameserver)
+                .timeout(Chromium.TIMEOUT)
+                .open()) {
+            Table config = tables.table("config");
+            putAndBrowse(config);
+            editAndDelete(config);
+        }
+        tab.follow("Tables");
+        assertThat(tab.row("Tables", "config")).containsText("ring-061");
+        tab.inspect("tables");
+        tab.follow("config");
+        tab.press("Delete the table");
+        tab.field("Type the name to confirm").fill("config");
+        save("Delete", "The table is deleted.");
+        tab.sees("There are no tables.");
+    }
+
+    private void putAndBrowse(Table config) {
+        IntStream.range(10, 70)
+                .mapToObj(n -> config.writeAsync(Write.put("limit/" + n, "1")))
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertThat(tab.rows("Keys and values")).hasCount(50);
+        tab.press("Next");
+        assertThat(tab.rows("Keys and values")).hasCount(10);
+        tab.field("Keys that begin with").fill("shop/");
+        tab.sees("Waiting for changes");
+
+        tab.press("Put a key");
+        tab.dialog().locator(tab.field("Key")).fill(KEY);
+        tab.dialog().locator(tab.field("Value")).fill(MARKUP);
+        tab.field("Time to live in seconds").fill("3600");
+        tab.inspect("put-key");
+        save("Save", "Stored as version 61.");
+        config.put("shop/logo", new byte[] {-1, 0});
+        config.delete("shop/old");
+        assertThat(tab.rows("Live changes")).containsText(new String[] {"Deleted or expired", "Binary", KEY + MARKUP});
+        assertThat(tab.rows("Keys and values")).containsText(new String[] {KEY + MARKUP, "shop/logo"});
+        tab.inspect("table");
+        tab.press("中文");
+        tab.sees("实时变更");
+        tab.inspect("table-chinese");
+        tab.press("English");
+    }
+
+    private void editAndDelete(Table config) {
+        tab.follow(KEY);
+        assertThat(tab.fact("Version")).hasText("61");
+        tab.inspect("key");
+        tab.press("Edit");
+        assertThat(tab.field("Time to live in seconds")).not().isEmpty();
+        config.put(KEY, "theirs");
+        save("Save", "has version 64, not 61");
+        assertThat(tab.fact("Version")).hasText("64");
+        tab.press("Edit");
+        tab.dialog().locator(tab.field("Value")).fill("two\nlines");
+        save("Save", "Stored as version 65.");
+        assertEquals("two\nlines", config.get(KEY).map(Entry::text).orElseThrow());
+
+        assertThat(tab.fact("Version")).hasText("65");
+        tab.press("Delete the key");
+        save("Delete", "The key is deleted.");
+        tab.sees("There is no key " + KEY);
+    }
+
+    private void save(String button, String outcome) {
+        tab.press(button);
+        assertThat(tab.dialog().getByRole(AriaRole.ALERT)).containsText(outcome);
+        tab.page().keyboard().press("Escape");
+    }
+}
