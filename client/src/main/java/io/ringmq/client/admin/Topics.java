@@ -86,8 +86,8 @@ public final class Topics {
 
     /**
      * Creates a topic in every ring that lacks it, with the settings that it has in the others, if any. Producers find it as soon
-     * as this returns. A table or another compacted topic stays in its rings unless the options have its {@code cleanup.policy}:
-     * rings know nothing of each other's keys.
+     * as this returns. A table stays in its ring, and so does another compacted topic unless the options have its
+     * {@code cleanup.policy}: rings know nothing of each other's keys.
      *
      * @return false if no ring has got it
      * @throws AdminException {@link Reason#ALREADY_EXISTS} if it exists and contradicts an option; nothing is changed then
@@ -105,9 +105,7 @@ public final class Topics {
                         Reason.ALREADY_EXISTS, "topic '" + topic + "' exists with other settings: " + settings);
             }
         }
-        if (existing.stream().anyMatch(config -> TopicConfig.asksForCompaction(config.attributes()))
-                && !TopicConfig.asksForCompaction(options.applyTo(TopicSettings.of(TopicOptions.defaults(topic)))
-                        .attributes())) {
+        if (staysInItsRings(existing, options.applyTo(TopicSettings.of(TopicOptions.defaults(topic))))) {
             return false;
         }
         Command request = put(existing.isEmpty() ? TopicOptions.defaults(topic) : existing.get(0), options);
@@ -119,6 +117,12 @@ public final class Topics {
                 })
                 .changed()
                 .containsValue(true);
+    }
+
+    private static boolean staysInItsRings(List<TopicConfig> existing, TopicSettings wanted) {
+        boolean compacted = existing.stream().anyMatch(config -> TopicConfig.asksForCompaction(config.attributes()));
+        boolean table = compacted && existing.size() == 1 && existing.get(0).writeQueueNums() == 1;
+        return table || (compacted && !TopicConfig.asksForCompaction(wanted.attributes()));
     }
 
     /**

@@ -168,14 +168,20 @@ class AdminTest {
     }
 
     @Test
-    void aTableStaysInItsRingUnlessCompactionIsAskedForEverywhere() {
+    void aTableStaysInItsRingAndACompactedTopicUnlessCompactionIsAskedFor() {
         east.topics.put(
                 "locks",
                 new TopicConfig("locks", 1, 1, 6, "SINGLE_TAG", 0, false, Map.of("cleanup.policy", "compaction")));
         assertFalse(admin.topics().create("locks"));
+        TopicOptions compacted = TopicOptions.none().withAttribute("cleanup.policy", "compaction");
+        assertFalse(admin.topics().create("locks", compacted));
+        east.topics.put(
+                "prices",
+                new TopicConfig("prices", 4, 4, 6, "SINGLE_TAG", 0, false, Map.of("cleanup.policy", "compaction")));
+        assertFalse(admin.topics().create("prices"));
         assertEquals(Map.of(), west.topics);
 
-        assertTrue(admin.topics().create("locks", TopicOptions.none().withAttribute("cleanup.policy", "compaction")));
+        assertTrue(admin.topics().create("prices", compacted));
     }
 
     @Test
