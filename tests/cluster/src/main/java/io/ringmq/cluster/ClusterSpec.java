@@ -375,17 +375,19 @@ public record ClusterSpec(
      * Writes the configuration file of a node that is a cluster of its own, with the ports of node 0 and an embedded
      * nameserver. It has the required keys and small segments; all else is the broker's default.
      *
-     * @param more further lines of the file
+     * @param more further lines of the file, which replace those with the same keys
      */
     public Path saveAlone(String nodeId, List<String> more) throws IOException {
         Stream<String> own = Stream.of(
-                "nodeId=" + nodeId,
-                "members=" + nodeId + "=" + raftAddress(0),
-                "rings=" + ringName(0) + ":" + clientPort(0, 0),
-                "embeddedNamesrvPort=" + namesrvPort,
-                "namesrvAddr=" + namesrvAddress(),
-                "segmentBytes=16MiB",
-                "dataDir=" + nodeId);
+                        "nodeId=" + nodeId,
+                        "members=" + nodeId + "=" + raftAddress(0),
+                        "rings=" + ringName(0) + ":" + clientPort(0, 0),
+                        "embeddedNamesrvPort=" + namesrvPort,
+                        "namesrvAddr=" + namesrvAddress(),
+                        "segmentBytes=16MiB",
+                        "dataDir=" + nodeId)
+                .filter(line ->
+                        more.stream().noneMatch(other -> other.startsWith(line.substring(0, line.indexOf('=') + 1))));
         Files.createDirectories(dir);
         return Files.write(
                 dir.resolve(nodeId + ".properties"),

@@ -48,10 +48,22 @@ final class ClusterHarness implements AutoCloseable {
 
     /** @param name of the directory; {@code changes} makes the shape that the test needs from the default one */
     static ClusterHarness start(String name, UnaryOperator<ClusterSpec> changes) {
+        return startPlaced(name, usual -> Ports.next(changes.apply(usual)));
+    }
+
+    /** A cluster that registers with another nameserver beside its own. */
+    static ClusterHarness startBeside(String name, String nameserver, UnaryOperator<ClusterSpec> changes) {
+        return startPlaced(name, usual -> {
+            ClusterSpec spec = Ports.next(changes.apply(usual));
+            return spec.withBrokerKey("namesrvAddr", nameserver + ";" + spec.namesrvAddress());
+        });
+    }
+
+    private static ClusterHarness startPlaced(String name, UnaryOperator<ClusterSpec> changes) {
         Await await = new Await(Clock.systemUTC());
         // Else every stop under load would wait for the clients' route poll.
         ClusterSpec usual = ClusterSpec.defaults(directory(name, await)).withBrokerKey("stopDrainSec", "0");
-        ClusterSpec spec = Ports.next(changes.apply(usual));
+        ClusterSpec spec = changes.apply(usual);
         ClusterHarness harness = new ClusterHarness(LocalCluster.start(spec, Distribution.fromSystemProperty(), await));
         harness.cluster.awaitAllRegistered();
         return harness;

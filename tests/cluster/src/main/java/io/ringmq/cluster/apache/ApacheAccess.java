@@ -29,6 +29,11 @@ public record ApacheAccess(ApacheLayout layout) {
         return layout.dataDir().resolve("tools.yml");
     }
 
+    /** The same for {@link #APPLICATION}. */
+    public Path applicationFile() {
+        return layout.dataDir().resolve("application.yml");
+    }
+
     /** The accounts that a broker of 4.9 reads. */
     public Path aclFile(int node) {
         return layout.dataDir().resolve(ApacheLayout.nodeName(node)).resolve("conf/plain_acl.yml");
@@ -53,7 +58,8 @@ public record ApacheAccess(ApacheLayout layout) {
     }
 
     void writeFiles() throws IOException {
-        writeSecret(adminFile(), "accessKey: %s\nsecretKey: %s\n".formatted(ADMIN.accessKey(), ADMIN.secretKey()));
+        writeSecret(adminFile(), toolsFile(ADMIN));
+        writeSecret(applicationFile(), toolsFile(APPLICATION));
         for (int node = 0; isPlain() && node < layout.mode().brokers(); node++) {
             writeSecret(aclFile(node), """
                     accounts:
@@ -73,6 +79,10 @@ public record ApacheAccess(ApacheLayout layout) {
                             APPLICATION.secretKey(),
                             FORBIDDEN_TOPIC));
         }
+    }
+
+    private static String toolsFile(Credentials user) {
+        return "accessKey: %s\nsecretKey: %s\n".formatted(user.accessKey(), user.secretKey());
     }
 
     private static void writeSecret(Path file, String text) throws IOException {

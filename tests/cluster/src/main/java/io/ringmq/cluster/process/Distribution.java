@@ -80,6 +80,11 @@ public record Distribution(Path home) {
         return Files.exists(file) ? List.of("-XX:SharedArchiveFile=" + file) : List.of();
     }
 
+    /** The command {@code ringmq}. */
+    public String commandLine() {
+        return moduleClassPath("client/cli");
+    }
+
     public String nameserver() {
         return moduleClassPath("namesrv");
     }
