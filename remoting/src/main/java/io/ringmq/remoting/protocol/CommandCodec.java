@@ -39,6 +39,12 @@ public final class CommandCodec {
     private static final int FIXED_HEADER_CHARS = 160;
     private static final int FIELD_OVERHEAD_CHARS = 8;
 
+    /** Type and major version of the first record of TLS. */
+    private static final int TLS_HANDSHAKE = 0x1603;
+
+    /** "PRI ", with which a client of HTTP/2 begins. */
+    private static final int HTTP2_PREFACE = 0x5052_4920;
+
     private CommandCodec() {}
 
     /**
@@ -136,9 +142,18 @@ public final class CommandCodec {
     private static int checkedLength(int length) {
         if (length < HEADER_MARK_BYTES || length > MAX_FRAME_BYTES - LENGTH_BYTES) {
             throw new MalformedFrameException("frame length " + length + " is not between " + HEADER_MARK_BYTES
-                    + " and " + (MAX_FRAME_BYTES - LENGTH_BYTES));
+                    + " and " + (MAX_FRAME_BYTES - LENGTH_BYTES) + otherProtocol(length));
         }
         return length;
+    }
+
+    /** What a peer speaks whose first four bytes are these; empty if that is not known. */
+    private static String otherProtocol(int firstBytes) {
+        String advice = "; a gRPC client belongs at the grpcPort of a broker";
+        if (firstBytes >>> Short.SIZE == TLS_HANDSHAKE) {
+            return ": the peer speaks TLS, which is not expected here" + advice;
+        }
+        return firstBytes == HTTP2_PREFACE ? ": the peer speaks HTTP/2, not the remoting protocol" + advice : "";
     }
 
     private static void checkMark(int mark, int length) {

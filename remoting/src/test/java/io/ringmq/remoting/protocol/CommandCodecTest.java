@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -110,6 +111,15 @@ class CommandCodecTest {
     void frameLengthIsChecked(int length) {
         ByteBuf in = Unpooled.buffer().writeInt(length);
         assertThrows(MalformedFrameException.class, () -> CommandCodec.decode(in));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x16030100, TLS", "0x50524920, HTTP/2"})
+    void theProtocolOfAGrpcClientIsNamed(int firstBytes, String protocol) {
+        ByteBuf in = Unpooled.buffer().writeInt(firstBytes);
+        String text = String.valueOf(assertThrows(MalformedFrameException.class, () -> CommandCodec.decode(in))
+                .getMessage());
+        assertTrue(text.contains(protocol) && text.contains("grpcPort"), text);
     }
 
     @Test
