@@ -74,7 +74,10 @@ final class StepChecks {
         if (bytes > maxBytes) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
-                    "the values and messages have " + bytes + " bytes, the maximum of a step is " + maxBytes
+                    (step.writes().size() == 1 && step.messages().isEmpty()
+                                    ? "the value has "
+                                    : "the values and messages have ")
+                            + bytes + " bytes, the maximum is " + maxBytes
                             + ": write less at once, or raise maxMessageBytes on the brokers");
         }
     }

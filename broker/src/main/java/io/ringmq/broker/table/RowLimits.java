@@ -81,7 +81,7 @@ public final class RowLimits {
         }
         if (!topic.compacted()) {
             throw invalid("topic " + name
-                    + " is not compacted, so it is no table; create one with the attribute +cleanup.policy=COMPACTION, at feature level "
+                    + " is not compacted, so it is no table; create a table of another name with 'ringmq table create', at feature level "
                     + FeatureLevel.THIRD);
         }
         return topic;

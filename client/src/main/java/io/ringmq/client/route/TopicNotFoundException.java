@@ -14,6 +14,22 @@ public final class TopicNotFoundException extends SendException {
         isCertain = reason.equals(Nameservers.CREATE_IT);
     }
 
+    private TopicNotFoundException(String table) {
+        super(
+                "no nameserver has a route for table '" + table
+                        + "': no broker has it; create it (ringmq table create, or"
+                        + " Admin.tables().create), or correct its name",
+                NO_ANSWER,
+                null);
+        isCertain = true;
+    }
+
+    /** For a table that certainly does not exist. */
+    @Internal
+    public static TopicNotFoundException ofTable(String table) {
+        return new TopicNotFoundException(table);
+    }
+
     /** False if the topic may be on a ring that is down. */
     @Internal
     public boolean isCertain() {

@@ -96,16 +96,19 @@ final class Commits {
                 return CompletableFuture.completedFuture(new StepResult(List.of(), List.of()));
             }
             long deadlineMs = calls.deadlineMs();
-            return routes(topics, deadlineMs)
+            return routes(parts, deadlineMs)
                     .thenCompose(routes -> new Commit(
                                     parts, Placement.of(parts, routes, turns.getAndIncrement()), deadlineMs)
                             .run(true));
         });
     }
 
-    private CompletableFuture<Map<String, TopicRouting>> routes(List<String> topics, long deadlineMs) {
-        List<CompletableFuture<TopicRouting>> asked =
-                topics.stream().map(topic -> calls.route(topic, deadlineMs)).toList();
+    private CompletableFuture<Map<String, TopicRouting>> routes(Parts parts, long deadlineMs) {
+        List<String> tables =
+                parts.writes().stream().map(StepBody.Write::topic).distinct().toList();
+        List<CompletableFuture<TopicRouting>> asked = parts.topics().stream()
+                .map(topic -> calls.route(topic, tables.contains(topic), deadlineMs))
+                .toList();
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(all -> {
             Map<String, TopicRouting> routes = new HashMap<>();
             asked.stream().map(CompletableFuture::join).forEach(route -> routes.put(route.topic(), route));

@@ -105,7 +105,7 @@ final class TableCalls {
     private CompletableFuture<Command> ask(String table, Command request, long deadlineMs, long attemptMs) {
         Command marked = LeaderFields.redirectable(request.withEncoding(HeaderEncoding.BINARY));
         Target.Source source = (routing, avoided) -> new Target(ringOf(routing), marked);
-        return route(table, deadlineMs)
+        return route(table, true, deadlineMs)
                 .thenCompose(known -> call(table, source, deadlineMs, attemptMs))
                 .thenCompose(answer -> afterNewRoutes(List.of(table), answer));
     }
@@ -135,8 +135,8 @@ final class TableCalls {
     }
 
     /** The route of a topic. Waits for nameservers and for rings without a leader, but not for a topic to be created. */
-    CompletableFuture<TopicRouting> route(String topic, long deadlineMs) {
-        Lookup lookup = new Lookup(topic, deadlineMs);
+    CompletableFuture<TopicRouting> route(String topic, boolean isTable, long deadlineMs) {
+        Lookup lookup = new Lookup(topic, isTable, deadlineMs);
         lookup.nextRound();
         return lookup.result;
     }
@@ -211,12 +211,14 @@ final class TableCalls {
 
     private final class Lookup implements LeaderCalls.InRounds {
         private final String topic;
+        private final boolean isTable;
         private final long deadlineMs;
         private final CompletableFuture<TopicRouting> result = new CompletableFuture<>();
         private @Nullable Throwable lastFailure;
         private int rounds;
 
-        Lookup(String topic, long deadlineMs) {
+        Lookup(String topic, boolean isTable, long deadlineMs) {
+            this.isTable = isTable;
             this.topic = topic;
             this.deadlineMs = deadlineMs;
         }
@@ -239,7 +241,9 @@ final class TableCalls {
             if (!isLate || rounds == 0) {
                 lastFailure = Failures.cause(failure);
             }
-            if (isLate || (lastFailure instanceof TopicNotFoundException missing && missing.isCertain())) {
+            if (lastFailure instanceof TopicNotFoundException missing && missing.isCertain()) {
+                result.completeExceptionally(isTable ? TopicNotFoundException.ofTable(topic) : missing);
+            } else if (isLate) {
                 closed();
             } else {
                 calls.afterBackoff(this, ++rounds);

@@ -162,7 +162,7 @@ class TablesTest {
                                 ClientException.class,
                                 () -> tables.table("none").put("k", "v"))
                         .getMessage())
-                .contains("no broker has it"));
+                .contains("no broker has it; create it (ringmq table create"));
         assertEquals(List.of(), node.requests(RequestCode.OPEN_PRODUCER));
 
         node.on(STEP, COMMITTED);

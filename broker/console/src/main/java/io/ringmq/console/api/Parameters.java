@@ -97,11 +97,13 @@ final class Parameters {
 
     /** As {@link #content}, but it may be empty, and UTF-8 can hold it as it is. */
     String exact(String name) {
-        if (values.get(name) instanceof String text
-                && StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            return text;
+        if (!(values.get(name) instanceof String text)) {
+            throw ApiException.badParameter(name, "must be a text");
         }
-        throw ApiException.badParameter(name, "must be a text, without half a surrogate pair");
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw ApiException.badParameter(name, "has half a surrogate pair, which UTF-8 can not hold");
+        }
+        return text;
     }
 
     /** The key of a table. */
