@@ -8,7 +8,13 @@ import io.ringmq.client.admin.AdminBuilder;
 import io.ringmq.client.admin.AdminException;
 import io.ringmq.client.route.ClientException;
 import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +24,9 @@ import picocli.CommandLine.Option;
 final class Scope {
     private static final Pattern MISSING = Pattern.compile("there is no (topic|table|group|user) '");
     private static final Pattern UNCHANGEABLE = Pattern.compile("^table |choose another name$");
+    private static final Pattern STARTING =
+            Pattern.compile("^no nameserver of |^no broker is registered | knows no ring, ");
+    private static final long PAUSE_MS = 250;
 
     @Option(
             names = "--ring",
@@ -65,12 +74,39 @@ final class Scope {
             builder.cluster(cluster);
         }
         try (Admin admin = builder.build()) {
+            if (session.waitsForCluster()) {
+                awaitBrokers(admin, way.timeout(), session.clock());
+            }
             work.run(admin);
         } catch (AdminException e) {
             throw new ClientException(
                     String.valueOf(e.getMessage()).replace("call tls(options)", "give --tls, or --tls-trusted FILE")
                             + nextStep(e, way),
                     e);
+        }
+    }
+
+    /** The SDK repeats requests to the rings, but asks the nameservers for the rings only once. */
+    private static void awaitBrokers(Admin admin, Duration timeout, Clock clock) {
+        long startMs = clock.millis();
+        for (long delayMs = 0; ; delayMs = PAUSE_MS) {
+            try {
+                var unused = CompletableFuture.supplyAsync(
+                                admin::rings, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS))
+                        .get();
+                return;
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof AdminException failure)) {
+                    throw new CompletionException(e);
+                }
+                if (!STARTING.matcher(String.valueOf(failure.getMessage())).find()
+                        || clock.millis() - startMs > timeout.toMillis()) {
+                    throw failure;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException("interrupted while waiting for the cluster", e);
+            }
         }
     }
 

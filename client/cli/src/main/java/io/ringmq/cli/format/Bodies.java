@@ -7,6 +7,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The bodies of messages, which may be text or not. */
@@ -34,13 +35,27 @@ public final class Bodies {
 
     /** Any body as text, with {@code \xff} for a byte that is no UTF-8. Control characters are left to the output. */
     public static String readable(ByteBuffer body) {
+        return decoded(body, UnaryOperator.identity());
+    }
+
+    /** As {@link #readable}, but a backslash is doubled, so that no text looks like an escape. */
+    public static String unambiguous(ByteBuffer body) {
+        return decoded(body, Bodies::unambiguous);
+    }
+
+    /** The same for a text. */
+    public static String unambiguous(String text) {
+        return text.replace("\\", "\\\\");
+    }
+
+    private static String decoded(ByteBuffer body, UnaryOperator<String> shown) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer bytes = body.duplicate();
         CharBuffer chars = CharBuffer.allocate(Math.min(CHUNK_CHARS, bytes.remaining() + 2));
         StringBuilder text = new StringBuilder(bytes.remaining());
         while (bytes.hasRemaining()) {
             CoderResult result = decoder.decode(bytes, chars.clear(), true);
-            text.append(chars.array(), 0, chars.position());
+            text.append(shown.apply(chars.flip().toString()));
             if (result.isError()) {
                 text.append("\\x").append(HexFormat.of().toHexDigits(bytes.get()));
             }

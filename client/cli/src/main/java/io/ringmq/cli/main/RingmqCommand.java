@@ -65,6 +65,7 @@ public final class RingmqCommand {
 
     private int run(String... args) {
         try {
+            requireDecoded(args);
             int exitCode = execute(commandLine(args).parseArgs(args));
             output.flush();
             return exitCode;
@@ -72,6 +73,17 @@ public final class RingmqCommand {
             return misused(e);
         } catch (RuntimeException e) {
             return failed(e);
+        }
+    }
+
+    /** Java has put U+FFFD in place of the bytes that it could not decode, so they are lost. */
+    private static void requireDecoded(String... args) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf('\uFFFD') >= 0) {
+                throw CommandException.usage("argument " + (i + 1)
+                        + " has bytes that are no text in the encoding of the locale, or U+FFFD, which stands for them;"
+                        + " give a binary value with --file, and a binary message with --file and --whole");
+            }
         }
     }
 

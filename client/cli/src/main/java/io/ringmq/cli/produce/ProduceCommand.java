@@ -11,6 +11,7 @@ import io.ringmq.cli.terminal.Streams;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.ProducerBuilder;
+import io.ringmq.remoting.message.RowProperties;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         description = {
             "Send messages: the arguments, or the lines of a file or of standard input.",
-            "With --json each of them is a JSON object, as 'consume --json' prints it."
+            "With --json each of them is a JSON object, as 'consume --json' prints it.",
+            "In a compacted topic an empty message deletes its key, unless it has --property TOMBSTONE=false."
         },
         footer = {
             "",
@@ -123,6 +125,9 @@ public final class ProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         checkOptions();
+        if (arguments.contains("")) {
+            warnOfDeletion();
+        }
         Charset charset = charset();
         try (InputStream in = open();
                 Producer producer = producer();
@@ -162,6 +167,15 @@ public final class ProduceCommand implements Callable<Integer> {
             var unused = withOptions(Message.of(topic, ""));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** An empty message is more often an unset variable than a wish. */
+    private void warnOfDeletion() {
+        if (!keys.isEmpty() && !properties.containsKey(RowProperties.TOMBSTONE)) {
+            session.output()
+                    .note("ringmq: warning: an empty message deletes its key if the topic is compacted;"
+                            + " say what you mean with --property TOMBSTONE=true or TOMBSTONE=false");
         }
     }
 
@@ -225,6 +239,9 @@ public final class ProduceCommand implements Callable<Integer> {
         if (body.length > MAX_BODY_BYTES) {
             throw new CommandException(
                     "the input is larger than " + (MAX_BODY_BYTES >> 20) + " MiB, which no broker takes");
+        }
+        if (body.length == 0) {
+            warnOfDeletion();
         }
         sending.send(1, withOptions(Message.of(topic, body)));
     }

@@ -67,7 +67,12 @@ public final class Session {
         return settings;
     }
 
-    /** The way to the cluster. Without {@code --timeout} it fails at once if no nameserver runs; with it, the SDK waits for one. */
+    /** Whether {@code --timeout} is given, with which a command waits for a cluster that is still starting. */
+    public boolean waitsForCluster() {
+        return options.timeout != null;
+    }
+
+    /** The way to the cluster. Without {@code --timeout} it fails at once if no nameserver runs. */
     public Cluster cluster() throws IOException {
         Duration timeout = options.timeout;
         if (timeout != null && timeout.isZero()) {

@@ -83,7 +83,7 @@ public final class Keys {
             if (output.isJson()) {
                 output.json(keysOnly ? place(new Fields(), entry) : fields(new Fields(), entry));
             } else {
-                output.line(keysOnly ? entry.key() : pair(entry));
+                output.line(keysOnly ? key(entry) : pair(entry));
             }
         }));
     }
@@ -133,19 +133,22 @@ public final class Keys {
                     switch (event.kind()) {
                         case BEGIN -> event.toString();
                         case PUT -> kind + " " + event.version() + " " + pair(event.entry());
-                        case DELETE ->
-                            kind + " " + event.version() + " " + event.entry().key();
+                        case DELETE -> kind + " " + event.version() + " " + key(event.entry());
                         case READY -> kind + " " + event.version();
                     });
         }
     }
 
     private static String pair(Entry entry) {
-        return entry.key() + " = " + readable(entry);
+        return key(entry) + " = " + readable(entry);
+    }
+
+    private static String key(Entry entry) {
+        return Bodies.unambiguous(entry.key());
     }
 
     private static String readable(Entry entry) {
-        return Bodies.readable(ByteBuffer.wrap(entry.value()));
+        return Bodies.unambiguous(ByteBuffer.wrap(entry.value()));
     }
 
     private static Fields place(Fields fields, Entry entry) {

@@ -21,6 +21,7 @@ class TableUsageTest {
                 "put my.table k v | table 'my.table'",
                 "get t a\1b | U+0001",
                 "get t k --raw --json | two forms",
+                "put t k v\uFFFD | binary value with --file",
                 "delete t | KEY",
                 "range t --count -1 | at least 0",
                 "create t --ring a,b | one ring"
