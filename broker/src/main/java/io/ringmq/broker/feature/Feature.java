@@ -16,6 +16,9 @@ public interface Feature {
     /** Another node leads from now on. Called on a thread of Raft, so it only starts things. */
     default void leaderElsewhere() {}
 
+    /** This node knows no leader any more. */
+    default void leaderLost() {}
+
     /** A client is gone. */
     default void disconnected(ClientEndpoint endpoint) {}
 

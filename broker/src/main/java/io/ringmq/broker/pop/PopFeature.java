@@ -198,4 +198,9 @@ public final class PopFeature implements Feature.Arrivals {
     public void disconnected(ClientEndpoint endpoint) {
         polling.disconnected(endpoint);
     }
+
+    @Override
+    public void leaderLost() {
+        releases.leaderLost();
+    }
 }

@@ -11,7 +11,9 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,7 +24,7 @@ final class Releases implements DeadlineScheduler.Source {
     /** How long a consumer may be missing from its group: enough to move to another node and send a heartbeat. */
     static final long ABSENCE_MS = 15_000;
 
-    /** How long a new leader releases nothing. After an outage clients reconnect with long pauses. */
+    /** How long a new leader releases nothing. After an {@linkplain Outages outage} it waits longer for holders that it has not seen. */
     static final long NEW_LEADER_MS = 30_000;
 
     private static final long SURVEY_MS = 1_000;
@@ -33,6 +35,7 @@ final class Releases implements DeadlineScheduler.Source {
     private final PopService service;
     private final Revival revival;
     private final Repetitions repetitions;
+    private final BooleanSupplier leads;
     private final Clock clock;
     private final LongSupplier uptimeMs;
     private final DeadlineScheduler work;
@@ -40,6 +43,10 @@ final class Releases implements DeadlineScheduler.Source {
     /** Uptime at which a holder was first missed. Each survey drops those that hold nothing any more. */
     private final Map<Holder, Long> missedMs = new ConcurrentHashMap<>();
 
+    /** The holders that this leader has seen alive. Each survey drops those that hold nothing any more. */
+    private final Set<Holder> seen = ConcurrentHashMap.newKeySet();
+
+    private final Outages outages;
     private volatile long leadsSinceMs;
 
     Releases(
@@ -54,16 +61,20 @@ final class Releases implements DeadlineScheduler.Source {
         this.consumers = consumers;
         this.service = service;
         this.revival = revival;
+        leads = proposals::isLeader;
         clock = runtime.clock();
         uptimeMs = runtime.uptimeMs();
         leadsSinceMs = uptimeMs.getAsLong();
         work = new DeadlineScheduler("renewed messages", proposals, this, clock, runtime.timer(), runtime.executor());
+        outages = new Outages(leadsSinceMs);
         holders.onHeld(this::heardOf);
     }
 
     void leaderStarted() {
         leadsSinceMs = uptimeMs.getAsLong();
+        outages.leaderKnown(leadsSinceMs);
         missedMs.clear();
+        seen.clear();
         repetitions.forget();
         if (!holders.all().isEmpty()) {
             watch();
@@ -71,12 +82,20 @@ final class Releases implements DeadlineScheduler.Source {
     }
 
     void leaderElsewhere() {
+        outages.leaderKnown(uptimeMs.getAsLong());
         repetitions.forget();
+    }
+
+    void leaderLost() {
+        outages.leaderLost(uptimeMs.getAsLong());
     }
 
     /** The consumer has just received messages, so it lives, whether it is a member or not. */
     private void heardOf(Holder holder) {
         missedMs.remove(holder);
+        if (leads.getAsBoolean()) {
+            seen.add(holder);
+        }
         watch();
     }
 
@@ -93,6 +112,7 @@ final class Releases implements DeadlineScheduler.Source {
     public DeadlineScheduler.Round look(long nowMs) {
         repetitions.survey();
         missedMs.keySet().retainAll(holders.all().keySet());
+        seen.retainAll(holders.all().keySet());
         List<Renew> releases = new ArrayList<>();
         holders.all().forEach((holder, batches) -> {
             if (isGone(holder)) {
@@ -106,11 +126,13 @@ final class Releases implements DeadlineScheduler.Source {
     private boolean isGone(Holder holder) {
         if (consumers.members(holder.group()).containsKey(holder.clientId())) {
             missedMs.remove(holder);
+            seen.add(holder);
             return false;
         }
         long steadyMs = uptimeMs.getAsLong();
         return steadyMs - missedMs.computeIfAbsent(holder, any -> steadyMs) >= ABSENCE_MS
-                && steadyMs - leadsSinceMs >= NEW_LEADER_MS;
+                && steadyMs - leadsSinceMs >= NEW_LEADER_MS
+                && (seen.contains(holder) || !outages.clientsMayReturn(steadyMs));
     }
 
     private static Renew release(Held held) {

@@ -184,6 +184,10 @@ public final class Ring implements AutoCloseable {
         }
     }
 
+    void leaderLost() {
+        features.all().forEach(Feature::leaderLost);
+    }
+
     void votersChanged() {
         readiness.readVoters();
         executor.execute(registration::tellChange);

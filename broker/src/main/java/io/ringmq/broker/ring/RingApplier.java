@@ -81,6 +81,7 @@ final class RingApplier implements LogApplier {
     @Override
     public void leaderStopped(long term) {
         LOG.debug("ring {}: proposals are refused from now on, term {} is over", ringName, term);
+        leaderChanged(null, term);
     }
 
     @Override
@@ -88,6 +89,8 @@ final class RingApplier implements LogApplier {
         Ring current = ring;
         if (current != null && leader != null) {
             current.leaderKnown(leader);
+        } else if (current != null) {
+            current.leaderLost();
         }
     }
 

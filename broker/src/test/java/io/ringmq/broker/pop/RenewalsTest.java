@@ -149,13 +149,28 @@ class RenewalsTest {
     }
 
     @Test
-    void theNextLeaderKnowsTheHolderAndWaitsForIt() {
+    void afterARestartTheLeaderWaitsForTheLongestPauseOfAClient() {
         renew(pop()).result();
         liveFor(100 * SECOND_MS);
 
         leader = leader.restarted("1s");
         pops = at.of(leader).ring().feature(PopFeature.class);
-        leader.timer.advance(Releases.NEW_LEADER_MS - SECOND_MS);
+        leader.timer.advance(Outages.RECONNECT_MS - SECOND_MS);
+        assertHidden();
+        leader.timer.advance(3 * SECOND_MS);
+
+        assertEquals(2, pop().offsets().size());
+    }
+
+    @Test
+    void aHolderThatWasBackAfterARestartIsNotWaitedForAgain() {
+        renew(pop()).result();
+
+        leader = leader.restarted("1s");
+        pops = at.of(leader).ring().feature(PopFeature.class);
+        liveFor(2 * SECOND_MS);
+        leave();
+        leader.timer.advance(Releases.NEW_LEADER_MS - 3 * SECOND_MS);
         assertHidden();
         leader.timer.advance(3 * SECOND_MS);
 
