@@ -89,7 +89,7 @@ class ConvertedSettingsTest {
             transactionCheckMax=5                       | NOT_POSSIBLE | transactionCheckInterval=null
             authenticationProvider=org.apache.rocketmq.X| NOT_NEEDED   | accessControl=null
             authenticationProvider=com.acme.X           | NOT_POSSIBLE | accessControl=null
-            namesrvAddr=a:9876;\\~  b:9876;             | TAKEN        | namesrvAddr=a:9876;b:9876
+            namesrvAddr=a:9876;\\~  b:9876;             | TAKEN        | namesrvAddr=a:9876;b:9876;10.0.0.0:10376;10.0.0.1:10376;10.0.0.2:10376
             abortFile=D:\\x\\~flushDiskType=SYNC_FLUSH  | UNCLEAR      | flush=async
             clusterName=Prod                            | NOT_NEEDED   | clusterName=null
             brokerIP1=10.1.1.1                          | NOT_NEEDED   | advertisedAddress=null

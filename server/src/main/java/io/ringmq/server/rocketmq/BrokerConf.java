@@ -8,6 +8,7 @@ import io.ringmq.server.settings.SettingsFile.Line;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +24,24 @@ final class BrokerConf {
     private static final Pattern KEY = Pattern.compile("[A-Za-z][\\w.-]{0,99}");
     private static final Pattern PORT = Pattern.compile("(?<![\\d.])\\d{4,5}(?![\\d.])");
     private static final int DEFAULT_PORT = 10_911;
+    private static final List<String> NAMESERVER_KEYS = List.of(
+            "kvConfigPath",
+            "configStorePath",
+            "productEnvName",
+            "clusterTest",
+            "orderMessageEnable",
+            "returnOrderTopicConfigToBroker",
+            "scanNotActiveBrokerInterval",
+            "enableControllerInNamesrv");
 
     private final Map<String, Line> lines;
     private final Map<String, Advice> decided = new HashMap<>();
 
     /** Of keys with a value that RocketMQ has read otherwise than people do. */
     private final Map<String, String> doubts = new HashMap<>();
+
+    /** Keys whose value has the wrong form, until their finding says what applies instead. */
+    private final Set<String> refused = new HashSet<>();
 
     BrokerConf(String text) {
         lines = SettingsFile.parse(text).lines();
@@ -52,10 +65,16 @@ final class BrokerConf {
 
     /** The value if it has this form. If it has another, that is the key's finding. */
     Optional<String> text(String key, String form, String expected) {
-        return read(key, form, expected, true);
+        return read(
+                key,
+                form,
+                expected,
+                true,
+                "RocketMQ does not drop the quotation marks or comment at this value, so the old"
+                        + " broker may have run with another one; see `mqadmin getBrokerConfig`");
     }
 
-    private Optional<String> read(String key, String form, String expected, boolean trimmed) {
+    private Optional<String> read(String key, String form, String expected, boolean trimmed, String doubt) {
         Line line = lines.get(key);
         if (line == null) {
             return Optional.empty();
@@ -63,13 +82,11 @@ final class BrokerConf {
         String value = value(key);
         if (value.length() > 4_096 || !value.matches(form)) {
             decide(key, Verdict.UNCLEAR, "the value is not " + expected + ", so it was not taken");
+            refused.add(key);
             return Optional.empty();
         }
         if (!value.equals(trimmed ? line.text().trim() : line.text())) {
-            doubts.put(
-                    key,
-                    "RocketMQ does not drop the spaces, quotation marks or comment at this value, so the old"
-                            + " broker may have run with another one; see `mqadmin getBrokerConfig`");
+            doubts.put(key, doubt);
         }
         return Optional.of(value);
     }
@@ -80,22 +97,35 @@ final class BrokerConf {
             decide(key, Verdict.UNCLEAR, "the value is not true or false, so it counts as false, as in RocketMQ");
             return Optional.of(false);
         }
-        return read(key, "(?i)true|false", "true or false", false).map(Boolean::parseBoolean);
+        if (value(key).equalsIgnoreCase("false")) {
+            return Optional.of(false);
+        }
+        return read(
+                        key,
+                        "(?i)true",
+                        "true or false",
+                        false,
+                        "RocketMQ has read it as false, because of the spaces, quotation marks or comment at the value."
+                                + " It was taken as true; to keep what the old broker did, write false and convert again")
+                .map(Boolean::parseBoolean);
     }
 
     /** A number within bounds; one outside is moved to the nearest, which is the key's finding. */
     Optional<Long> number(String key, long min, long max) {
-        return read(key, "[+-]?\\d+", "a whole number without a unit", false).map(text -> {
-            BigInteger written = new BigInteger(text);
-            BigInteger value = written.max(BigInteger.valueOf(min)).min(BigInteger.valueOf(max));
-            if (!value.equals(written)) {
-                decide(
-                        key,
-                        Verdict.NOT_POSSIBLE,
-                        "the value is outside " + min + " to " + max + ", so " + value + " was taken");
-            }
-            return value.longValue();
-        });
+        String doubt =
+                "RocketMQ has ignored it and used its default, because of the spaces, quotation marks or comment at the value";
+        return read(key, "[+-]?\\d+", "a whole number without a unit", false, doubt)
+                .map(text -> {
+                    BigInteger written = new BigInteger(text);
+                    BigInteger value = written.max(BigInteger.valueOf(min)).min(BigInteger.valueOf(max));
+                    if (!value.equals(written)) {
+                        decide(
+                                key,
+                                Verdict.NOT_POSSIBLE,
+                                "the value is outside " + min + " to " + max + ", so " + value + " was taken");
+                    }
+                    return value.longValue();
+                });
     }
 
     int listenPort() {
@@ -114,6 +144,20 @@ final class BrokerConf {
     /** The first decision about a key holds. */
     void decide(String key, Verdict verdict, String text) {
         decided.putIfAbsent(key, new Advice(verdict, text));
+    }
+
+    /** Says what the node gets, if the key's value was not taken. */
+    void instead(String key, String what) {
+        if (refused.remove(key)) {
+            decided.computeIfPresent(key, (any, advice) -> new Advice(advice.verdict(), advice.text() + "; " + what));
+        }
+    }
+
+    /** Whether the file has a key that only a nameserver reads, or a nameserver's port. */
+    boolean isOfNameserver() {
+        return !has("brokerName")
+                && (value("listenPort").equals("9876")
+                        || NAMESERVER_KEYS.stream().anyMatch(this::has));
     }
 
     /** One for each key, in the order of the lines. */

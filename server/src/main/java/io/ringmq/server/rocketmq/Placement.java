@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A name, ports and a directory for a node that may run beside the old broker. The files of one broker's master and slaves give
@@ -20,6 +21,7 @@ final class Placement {
 
     private static final int MAX_PORT = 65_535;
     private static final int RAFT_PORT = 10_900;
+    private static final int NAMESERVER_PORT = 9_876;
     private static final int MAX_NAME_CHARS = 60;
     private static final Pattern PEER = Pattern.compile("(\\w{1,64})-([\\w.-]{1,255}):(\\d{1,5})");
 
@@ -50,6 +52,8 @@ final class Placement {
                 "listenPort",
                 Verdict.TAKEN,
                 "the ring has the port " + port + ", so it can share a host with the old broker");
+        conf.instead("brokerName", "the ring is named " + name);
+        conf.instead("listenPort", "the ring has the port " + port);
         return name + ":" + port;
     }
 
@@ -67,6 +71,20 @@ final class Placement {
         return IntStream.range(0, 3)
                 .mapToObj(i -> "n" + i + "=HOST" + i + ":" + port)
                 .collect(Collectors.joining(","));
+    }
+
+    /** A proposal that leaves RocketMQ's nameserver its port on a shared host. */
+    int nameserverPort() {
+        return free(NAMESERVER_PORT + PORT_SHIFT);
+    }
+
+    /** The embedded nameservers of the proposed members. */
+    String nameservers() {
+        return Stream.of(members().split(",", -1))
+                .map(member ->
+                        member.substring(member.indexOf('=') + 1, member.lastIndexOf(':') + 1) + nameserverPort())
+                .distinct()
+                .collect(Collectors.joining(";"));
     }
 
     String nodeId() {

@@ -16,6 +16,21 @@ public final class SettingsConversion {
     private static final String HOUR = "(?:[01]?\\d|2[0-3])";
     private static final String DELAY = "[1-9]\\d{0,5}[smhd]";
 
+    /** What a node has without a line, for the settings whose old value may be unreadable. */
+    private static final Map<String, String> DEFAULTS = Map.ofEntries(
+            Map.entry("clusterName", "DefaultCluster"),
+            Map.entry("defaultTopicQueueNums", "8"),
+            Map.entry("maxMessageBytes", "4194304"),
+            Map.entry("timerMaxDelaySec", "259200"),
+            Map.entry("transactionCheckInterval", "30000"),
+            Map.entry("messageDelayLevel", DelayLevels.DEFAULT),
+            Map.entry("segmentBytes", "1GiB"),
+            Map.entry("fileReservedTime", "72"),
+            Map.entry("deleteWhen", "04"),
+            Map.entry("diskMaxUsedSpaceRatio", "75"),
+            Map.entry("diskSpaceCleanForciblyRatio", "85"),
+            Map.entry("diskSpaceWarningLevelRatio", "90"));
+
     private final BrokerConf conf;
     private final StringBuilder settings = new StringBuilder();
     private final Map<String, String> open = new LinkedHashMap<>();
@@ -37,8 +52,9 @@ public final class SettingsConversion {
      *
      * @param file the text of the new file, with the findings as comments
      * @param fillIn keys that the operator has to set; their lines are proposals in comments
+     * @param ofNameserver whether the old file looks like that of a nameserver
      */
-    public record Result(String file, List<String> fillIn, List<Finding> findings) {}
+    public record Result(String file, List<String> fillIn, List<Finding> findings, boolean ofNameserver) {}
 
     private SettingsConversion(BrokerConf conf) {
         this.conf = conf;
@@ -61,7 +77,7 @@ public final class SettingsConversion {
         lines.addAll(open.values());
         lines.addAll(List.of(settings.toString(), "# What has become of each key:"));
         findings.forEach(finding -> lines.add("# " + finding.describe()));
-        return new Result(String.join("\n", lines) + "\n", List.copyOf(open.keySet()), findings);
+        return new Result(String.join("\n", lines) + "\n", List.copyOf(open.keySet()), findings, conf.isOfNameserver());
     }
 
     private void place() {
@@ -86,13 +102,22 @@ public final class SettingsConversion {
                         "a name of up to 64 ASCII letters, digits and signs such as - and _"));
         Optional<String> nameservers =
                 conf.text("namesrvAddr", "(?:" + HOST + ":\\d{1,5}(?:\\s*[;,]\\s*|$))++", "a list of host:port");
-        take(
+        String old = nameservers
+                .map(list -> list.replaceAll("\\s*[;,]\\s*", ";").replaceFirst(";$", ""))
+                .orElse("OLD-NAMESERVER:9876");
+        fillIn(
+                "embeddedNamesrvPort",
+                Integer.toString(placement.nameserverPort()),
+                "the port of RingMQ's nameserver in this node, or none if RingMQ's nameservers run separately");
+        fillIn(
                 "namesrvAddr",
+                old + ";" + placement.nameservers(),
+                "RocketMQ's nameservers, then RingMQ's, which clients need when RocketMQ's are stopped");
+        conf.decide(
                 "namesrvAddr",
-                nameservers.map(list -> list.replaceAll("\\s*[;,]\\s*", ";").replaceFirst(";$", "")));
-        if (nameservers.isEmpty()) {
-            fillIn("namesrvAddr", "HOST0:9876;HOST1:9876", "the nameservers of the old cluster");
-        }
+                Verdict.TAKEN,
+                "the proposal for namesrvAddr has these, followed by RingMQ's nameservers");
+        conf.instead("namesrvAddr", "fill in namesrvAddr");
         takeOrKeep("bindAddress", "bindAddress", conf.text("bindAddress", HOST, "an address"), "0.0.0.0", "127.0.0.1");
     }
 
@@ -204,7 +229,9 @@ public final class SettingsConversion {
         value.map(given -> ours + "=" + given).ifPresent(line -> {
             settings.append(line).append('\n');
             conf.decide(key, Verdict.TAKEN, line);
+            conf.instead(key, "the node has " + line);
         });
+        conf.instead(key, "the node has its default, " + ours + "=" + DEFAULTS.get(ours));
     }
 
     /** For a key whose default differs between the products. */

@@ -41,6 +41,11 @@ final class SettingsCommand implements Callable<Integer> {
             throw new CommandException(file + " has no key of RocketMQ; name the file that mqbroker gets with -c");
         }
         Output output = session.output();
+        if (result.ofNameserver()) {
+            output.note(
+                    "Warning: " + file
+                            + " looks like the file of a nameserver, which needs no conversion; name the file that mqbroker gets with -c.");
+        }
         if (output.isJson()) {
             output.print(new Fields()
                     .with("settings", result.file())

@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,9 @@ class SettingsCommandTest {
         assertTrue(
                 run.err().startsWith("Keys: 2 taken, 0 not needed, 1 not possible, 0 unclear.\n  line 4, enableLmq: "),
                 run.err());
-        assertTrue(run.err().contains("Fill in members, nodeId, dataDir, namesrvAddr, then"), run.err());
+        assertTrue(
+                run.err().contains("Fill in members, nodeId, dataDir, embeddedNamesrvPort, namesrvAddr, then"),
+                run.err());
         assertTrue(convert(file.toByteArray(), " --json")
                 .out()
                 .contains("{\"line\":4,\"key\":\"enableLmq\",\"verdict\":\"not possible\""));
@@ -46,5 +49,23 @@ class SettingsCommandTest {
         assertEquals(1, run.exitCode());
         assertEquals("", run.out());
         assertTrue(run.err().contains("has no key of RocketMQ"), run.err());
+    }
+
+    @Test
+    void theFileOfANameserverGetsAWarning() throws IOException {
+        for (String file : List.of("listenPort=9876", "listenPort=19876\nkvConfigPath=/kv.json")) {
+            assertTrue(convert(file.getBytes(StandardCharsets.UTF_8), "").err().contains("file of a nameserver"), file);
+        }
+    }
+
+    @Test
+    void anUnclearValueTellsWhatApplies() throws IOException {
+        String err = convert(
+                        "fileReservedTime=48h\nmaxMessageSize=1024*8\naclEnable=true # on"
+                                .getBytes(StandardCharsets.UTF_8),
+                        "")
+                .err();
+        List.of("fileReservedTime=72", "maxMessageBytes=4194304", "has read it as false")
+                .forEach(text -> assertTrue(err.contains(text), err));
     }
 }
