@@ -76,8 +76,7 @@ public final class MigrateCommand {
         Leftovers left =
                 options.run(session, false, (site, choices) -> new Status(site, choices).await(wait.toMillis()));
         List<String> reasons = left.reasons(false);
-        new Reports(session.output())
-                .status(left, reasons, "The old brokers are drained; run 'ringmq migrate finish'.");
+        new Reports(session.output()).status(left, reasons);
         return exitCode(reasons.isEmpty());
     }
 
@@ -90,11 +89,16 @@ public final class MigrateCommand {
                     boolean force,
             @Mixin SiteOptions options)
             throws IOException {
+        if (!session.output().isJson()) {
+            session.output()
+                    .note("If the old brokers are drained, finish waits " + routeInterval.toSeconds()
+                            + " s (--route-interval) and reads them again.");
+        }
         Status.Finished finished = options.run(
                 session,
                 force,
                 (site, choices) -> new Status(site, choices).finish(wait.toMillis(), routeInterval.toMillis()));
-        new Reports(session.output()).finished(finished);
+        new Reports(session.output()).finished(finished, force);
         return exitCode(finished.reasons().isEmpty());
     }
 

@@ -101,13 +101,38 @@ final class Reports {
                 outcome -> row(outcome.topic(), outcome.state().toString(), outcome.ordered(), outcome.remark()));
         long arrived = outcomes.stream().filter(Outcome::arrived).count();
         json.with("done", arrived == outcomes.size());
-        end("Done for " + arrived + " of " + Text.count(outcomes.size(), "topic") + ".");
+        long moved = outcomes.stream()
+                .filter(outcome -> outcome.arrived() && outcome.changed())
+                .count();
+        end("Moved " + moved + " of " + Text.count(outcomes.size(), "topic")
+                + (arrived > moved ? "; " + (arrived - moved) + " needed no move." : "."));
     }
 
-    void status(Leftovers left, List<String> reasons, String ifDone) {
+    void status(Leftovers left, List<String> reasons) {
+        leftovers(left, reasons);
+        end(
+                reasons.isEmpty()
+                        ? "The old brokers are drained; run 'ringmq migrate finish' with the same options."
+                        : "The old brokers are still needed: " + String.join("; ", reasons) + ".");
+        advise(left.nextSteps(false));
+    }
+
+    private void advise(List<String> steps) {
+        if (!output.isJson()) {
+            steps.forEach(output::line);
+        }
+    }
+
+    private void leftovers(Leftovers left, List<String> reasons) {
         Map<String, Long> states = new LinkedHashMap<>();
         left.states().forEach((state, count) -> states.put(state.toString(), count));
         json.with("topics", states);
+        if (!output.isJson()) {
+            output.line(Stream.of(State.values())
+                    .map(state -> left.states().getOrDefault(state, 0L) + " " + state)
+                    .collect(Collectors.joining(", ", "Topics: ", ".")));
+            output.line("");
+        }
         List<Leftover> largestFirst = left.messages().stream()
                 .sorted(Comparator.comparingLong(Leftover::count).reversed())
                 .toList();
@@ -118,16 +143,22 @@ final class Reports {
                 one -> row(one.kind().toString(), one.broker(), one.topic(), one.group(), one.count(), one.lastDue()));
         totals(left);
         json.with("reasons", reasons).with("done", reasons.isEmpty());
-        end(reasons.isEmpty() ? ifDone : "The old brokers are still needed: " + String.join("; ", reasons) + ".");
     }
 
-    void finished(Status.Finished finished) {
+    void finished(Status.Finished finished, boolean force) {
         json.with("deadLetters", finished.deadLetters());
         if (finished.reasons().isEmpty()) {
             json.with("reasons", List.of()).with("done", true);
             end("Copied " + Text.count(finished.deadLetters(), "dead letter") + ". The old brokers can be stopped.");
         } else {
-            status(finished.left(), finished.reasons(), "");
+            leftovers(finished.left(), finished.reasons());
+            end("Refused to finish; the old brokers are still needed: " + String.join("; ", finished.reasons()) + ".");
+            List<String> steps = finished.left().nextSteps(force);
+            advise(
+                    steps.isEmpty()
+                            ? List.of(
+                                    "Resolve that, and repeat the command; with --wait TIME it tries again by itself while messages arrive.")
+                            : steps);
         }
     }
 

@@ -76,6 +76,12 @@ final class SiteOptions {
         T run(Site site, Choices choices);
     }
 
+    void requireNotSkipped(List<String> topics) {
+        if (!Collections.disjoint(topics, skipped)) {
+            throw CommandException.usage("a topic can not be both moved and named in --skip");
+        }
+    }
+
     <T> T run(Session session, boolean force, Work<T> work) throws IOException {
         if (!Collections.disjoint(ordered, unordered)) {
             throw CommandException.usage("a topic can not be both --ordered and --unordered");

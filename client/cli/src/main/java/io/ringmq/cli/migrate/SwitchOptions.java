@@ -41,6 +41,7 @@ final class SwitchOptions {
         if (all != topics.isEmpty()) {
             throw CommandException.usage("name the topics, or give --all");
         }
+        options.requireNotSkipped(topics);
         List<Outcome> outcomes = options.run(
                 session,
                 force,

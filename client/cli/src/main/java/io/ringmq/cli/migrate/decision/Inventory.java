@@ -9,10 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +73,41 @@ public final class Inventory {
                 .sorted()
                 .map(this::placement)
                 .toList();
+    }
+
+    /** Which name among the operator's choices no broker has, if any. A mistyped one would leave out the topic or group that was meant. */
+    public Optional<String> unknownChoice() {
+        return Stream.of(
+                        unknown("--ordered", "topic", choices.ordered(), this::hasTopic),
+                        unknown("--unordered", "topic", choices.unordered(), this::hasTopic),
+                        unknown("--skip", "topic", choices.skipped(), this::hasTopic),
+                        unknown("--abandon", "group or TOPIC@GROUP", choices.abandoned(), this::canAbandon))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private static Optional<String> unknown(String option, String kind, Set<String> names, Predicate<String> known) {
+        return names.stream()
+                .filter(known.negate())
+                .sorted()
+                .findFirst()
+                .map(name -> option + ": the brokers have no " + kind + " '" + name + "'");
+    }
+
+    private boolean hasTopic(String topic) {
+        return all().stream().anyMatch(broker -> broker.topics().containsKey(topic));
+    }
+
+    private boolean canAbandon(String name) {
+        int at = name.indexOf('@');
+        return hasGroup(name) || (at > 0 && hasTopic(name.substring(0, at)) && hasGroup(name.substring(at + 1)));
+    }
+
+    /** Dead letters outlast their group. */
+    private boolean hasGroup(String group) {
+        return group.equals(Leftovers.NOBODY)
+                || hasTopic("%DLQ%" + group)
+                || all().stream().anyMatch(broker -> broker.hasUserGroup(group));
     }
 
     public Placement placement(String topic) {

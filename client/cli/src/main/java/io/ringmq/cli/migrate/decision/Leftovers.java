@@ -27,7 +27,7 @@ import java.util.TreeSet;
  */
 public record Leftovers(Map<State, Long> states, List<Leftover> messages, List<String> unseen, long stored) {
     /** Stands for the group of messages that none reads. */
-    private static final String NOBODY = "nobody";
+    static final String NOBODY = "nobody";
 
     /** Settings with which RocketMQ 5 keeps messages where no request shows them. */
     private static final Map<String, String> HIDING = new TreeMap<>(Map.of(
@@ -144,5 +144,36 @@ public record Leftovers(Map<State, Long> states, List<Leftover> messages, List<S
             reasons.addAll(unseen);
         }
         return reasons;
+    }
+
+    /** What the operator can do about each of the {@link #reasons}, in sentences. */
+    public List<String> nextSteps(boolean force) {
+        List<String> steps = new ArrayList<>();
+        if (states.keySet().stream().anyMatch(state -> state != State.SWITCHED && state != State.UNSUPPORTED)) {
+            steps.add(
+                    "Move the remaining topics with 'ringmq migrate switch --all', or leave them behind with --skip TOPIC.");
+        }
+        if (states.containsKey(State.UNSUPPORTED)) {
+            steps.add(
+                    "'ringmq migrate plan' says why a topic is unsupported; resolve that, or leave it behind with --skip TOPIC.");
+        }
+        List<Leftover> needed = messages.stream()
+                .filter(left -> left.kind() != Kind.DEAD_LETTERS)
+                .toList();
+        if (needed.stream().anyMatch(left -> NOBODY.equals(left.group()))) {
+            steps.add(
+                    "No group reads the messages of 'nobody', so waiting does not help: start their consumers, or give --abandon nobody.");
+        }
+        if (needed.stream().anyMatch(left -> left.group() != null && !NOBODY.equals(left.group()))) {
+            steps.add("Let the groups catch up (--wait TIME), start those that do not run, or give --abandon GROUP.");
+        }
+        if (needed.stream().anyMatch(left -> left.group() == null)) {
+            steps.add("Timed messages, pops and transactions end with time; wait for them with --wait TIME.");
+        }
+        if (!force && !unseen.isEmpty()) {
+            steps.add(
+                    "Start old brokers that are missing. For what can not be counted, wait for the longest delay of your applications, then run 'ringmq migrate finish --force'.");
+        }
+        return steps;
     }
 }

@@ -69,8 +69,7 @@ public final class Status {
             Leftovers left = await(Math.max(0, deadlineMs - site.time().nowMs()));
             List<String> reasons = left.reasons(choices.force());
             if (reasons.isEmpty()) {
-                site.progress().accept(() -> "making sure that the old brokers get no more messages");
-                site.time().pass(routeIntervalMs);
+                countDown(routeIntervalMs);
                 long before = left.stored();
                 left = await(0);
                 reasons = left.reasons(choices.force());
@@ -82,6 +81,14 @@ public final class Status {
             if (site.time().nowMs() >= deadlineMs) {
                 return new Finished(left, reasons, 0);
             }
+        }
+    }
+
+    private void countDown(long ms) {
+        for (long restMs = ms; restMs > 0; restMs -= Site.POLL_MS) {
+            long seconds = (restMs + 999) / 1_000;
+            site.progress().accept(() -> "waiting " + seconds + " s to see that the old brokers get no more messages");
+            site.time().pass(Math.min(restMs, Site.POLL_MS));
         }
     }
 

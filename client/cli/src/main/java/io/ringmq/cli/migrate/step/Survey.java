@@ -4,6 +4,7 @@ import io.ringmq.cli.migrate.decision.Catalog;
 import io.ringmq.cli.migrate.decision.Choices;
 import io.ringmq.cli.migrate.decision.Inventory;
 import io.ringmq.cli.migrate.decision.RunningGroup;
+import io.ringmq.cli.session.CommandException;
 import io.ringmq.remoting.body.ClientBodies.ClientConnection;
 import io.ringmq.remoting.body.ClientBodies.ConsumerConnectionBody;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
@@ -76,8 +77,12 @@ final class Survey {
         inventory = new Inventory(old, rings, running, choices);
     }
 
+    /** The reading with which a step begins. It refuses choices that name what no broker has. */
     Survey(Site site, Brokers brokers, Choices choices) {
         this(site, brokers, choices, group -> true);
+        inventory.unknownChoice().ifPresent(problem -> {
+            throw new CommandException(problem + "; 'ringmq migrate plan' without this option lists the names");
+        });
     }
 
     Brokers brokers() {

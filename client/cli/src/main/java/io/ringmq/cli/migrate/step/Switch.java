@@ -54,6 +54,7 @@ public final class Switch {
     /**
      * Where a topic is in the end.
      *
+     * @param changed of a topic that has arrived, whether this run had to change it
      * @param remark why it has not arrived, or what the operator should know
      */
     public record Outcome(
@@ -61,6 +62,7 @@ public final class Switch {
             State state,
             boolean ordered,
             boolean arrived,
+            boolean changed,
             @Nullable String remark) {}
 
     /** What this run has seen of a topic. A later run begins without it, and so waits longer. */
@@ -116,6 +118,7 @@ public final class Switch {
                         new Outcome(
                                 topic.name(),
                                 inventory.state(topic),
+                                false,
                                 false,
                                 false,
                                 Finding.blockers(prepared.findings()).get(0)));
@@ -181,8 +184,13 @@ public final class Switch {
         watch.origins.addAll(topic.origins());
         Action action =
                 move.next(lookout.sighting(name, left && still && roundStartMs - watch.leftSinceMs >= settleMs));
-        Function<@Nullable String, Optional<Outcome>> end = remark -> Optional.of(
-                new Outcome(name, inventory.state(topic), move.isOrdered(), action instanceof Action.Done, remark));
+        Function<@Nullable String, Optional<Outcome>> end = remark -> Optional.of(new Outcome(
+                name,
+                inventory.state(topic),
+                move.isOrdered(),
+                action instanceof Action.Done,
+                watch.changes > 0,
+                remark));
         if (action instanceof Change change) {
             watch.waitingSinceMs = Long.MAX_VALUE;
             if (++watch.changes > MAX_CHANGES) {
@@ -207,7 +215,7 @@ public final class Switch {
     private Outcome giveUp(Inventory inventory, Placement topic, Sighting seen, String reason, List<Change> changes) {
         boolean ordered = inventory.reasonOrdered(topic) != null;
         if (topic.state() != State.CLOSED) {
-            return new Outcome(topic.name(), topic.state(), ordered, false, reason);
+            return new Outcome(topic.name(), topic.state(), ordered, false, false, reason);
         }
         if (new Move(inventory, topic, direction.opposite()).next(seen) instanceof Change reopening) {
             changes.add(reopening);
@@ -216,6 +224,7 @@ public final class Switch {
                     direction == Direction.BACK ? State.SWITCHED : State.PREPARED,
                     ordered,
                     false,
+                    true,
                     reason + "; it is open where it was");
         }
         return new Outcome(
@@ -223,6 +232,7 @@ public final class Switch {
                 State.CLOSED,
                 ordered,
                 false,
+                true,
                 reason
                         + "; IT TAKES NO MESSAGES: repeat the command, or name only this topic and add --force to open it at the cost of its order");
     }

@@ -114,7 +114,7 @@ class PrepareTest {
                 .run()
                 .findings()));
         assertEquals(
-                List.of(new Outcome("t", State.SWITCHED, true, true, null)),
+                List.of(new Outcome("t", State.SWITCHED, true, true, true, null)),
                 twins.move(Direction.TO_RINGS, Choices.NONE));
     }
 

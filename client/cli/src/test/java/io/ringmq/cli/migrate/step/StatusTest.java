@@ -1,15 +1,20 @@
 package io.ringmq.cli.migrate.step;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.cli.migrate.decision.Choices;
 import io.ringmq.cli.migrate.decision.Direction;
 import io.ringmq.cli.migrate.decision.Leftover.Kind;
 import io.ringmq.cli.migrate.decision.Leftovers;
+import io.ringmq.cli.session.CommandException;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,5 +182,44 @@ class StatusTest {
         assertEquals(
                 List.of("broker-b: it had topics that move, and is not among the old brokers that run"),
                 finish(Choices.NONE));
+    }
+
+    @Test
+    void everyStepRefusesAMistypedNameBeforeItChangesAnything() {
+        old.topic("late", 1, 6);
+        Set<String> none = Set.of();
+        for (Choices typo : List.of(
+                new Choices(none, Set.of("lat"), none, none, false),
+                new Choices(none, none, Set.of("lat"), none, false),
+                new Choices(none, none, none, Set.of("gg"), false),
+                new Choices(none, none, none, Set.of("lat@g"), false),
+                new Choices(none, none, none, Set.of("t@gg"), false))) {
+            assertThrows(CommandException.class, () -> twins.move(Direction.TO_RINGS, typo));
+            assertThrows(CommandException.class, () -> twins.move(Direction.BACK, typo));
+            assertThrows(CommandException.class, () -> Plan.of(twins.site, typo));
+            assertThrows(CommandException.class, () -> new Prepare(twins.site, typo).run());
+            assertThrows(CommandException.class, () -> finish(typo));
+        }
+        assertFalse(twins.ring.topics.containsKey("late"));
+    }
+
+    @Test
+    void theWaitBetweenTheReadingsIsCountedDown() {
+        List<String> lines = new ArrayList<>();
+        Site site =
+                new Site(twins.site.nameservers(), twins, twins, null, Set.of(), twins, line -> lines.add(line.get()));
+        new Status(site, Choices.NONE).finish(0, 3_000);
+        assertEquals(
+                3, lines.stream().filter(line -> line.startsWith("waiting ")).count());
+    }
+
+    @Test
+    void eachReasonHasANextStep() {
+        assertEquals(List.of(), status().nextSteps(false));
+        old.topic("late", 1, 6).store("t", 0, "m", Map.of());
+        List<String> steps = status().nextSteps(false);
+        assertEquals(2, steps.size());
+        assertTrue(
+                steps.get(0).contains("switch --all") && steps.get(1).contains("--abandon nobody"), steps.toString());
     }
 }

@@ -202,4 +202,12 @@ class SwitchTest {
         assertTrue(outcome.arrived());
         assertTrue(String.valueOf(outcome.remark()).startsWith("nameserver ns:1 closed"), outcome.remark());
     }
+
+    @Test
+    void aTopicThatNeverLeftIsNotMovedBack() {
+        twins.a.topic("t", 2, 6);
+        assertFalse(move(Direction.BACK, Choices.NONE).changed());
+        assertTrue(move(Direction.TO_RINGS, Choices.NONE).changed());
+        assertTrue(move(Direction.BACK, Choices.NONE).changed());
+    }
 }
