@@ -21,7 +21,7 @@ import java.util.Random;
  *
  * @param keyFile of the cluster, or a wrong one
  */
-record AdminTool(LocalCluster cluster, Path keyFile) {
+record AdminTool(LocalCluster cluster, Path keyFile, String nameserver) {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** What it printed, and its exit code. */
@@ -29,6 +29,15 @@ record AdminTool(LocalCluster cluster, Path keyFile) {
 
     AdminTool(LocalCluster cluster) {
         this(cluster, cluster.spec().adminKeyFile());
+    }
+
+    AdminTool(LocalCluster cluster, Path keyFile) {
+        this(cluster, keyFile, cluster.spec().namesrvAddress());
+    }
+
+    /** The same tool, which finds the rings at another nameserver. */
+    AdminTool asking(String otherNameserver) {
+        return new AdminTool(cluster, keyFile, otherNameserver);
     }
 
     Outcome run(String... arguments) {
@@ -58,7 +67,7 @@ record AdminTool(LocalCluster cluster, Path keyFile) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--namesrv", cluster.spec().namesrvAddress(), "--key-file", keyFile.toString()));
+        all.addAll(List.of("--namesrv", nameserver, "--key-file", keyFile.toString()));
         ClusterSecurity security = cluster.spec().security();
         if (security.hasTls()) {
             all.add("--tls-trusted=" + security.authority());

@@ -12,17 +12,11 @@ import io.ringmq.cluster.process.EventProcess;
 import io.ringmq.cluster.stock.StockClient;
 import io.ringmq.cluster.stock.StockVersion;
 import io.ringmq.systemtests.AdminTool.Outcome;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -43,7 +37,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RaftAdminIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration RESTARTS_TIMEOUT = Duration.ofMinutes(5);
     /** In a long run the stock producer asks for routes as seldom as by default. */
     private static final Duration ROUTE_POLL = Duration.ofSeconds(LongRun.ENABLED ? 30 : 1);
     /** After this time it knows of a change. */
@@ -94,7 +87,7 @@ class RaftAdminIT {
     @LongRun
     void noSendFailsWhileEveryNodeIsRestarted() {
         underLoad("restarts", null, () -> {
-            Outcome restarted = rollingRestart();
+            Outcome restarted = new RollingRestart(admin).run(ROUTES_KNOWN);
             assertEquals(0, restarted.exitCode(), restarted.toString());
             for (int node = 0; node < ClusterSpec.NODES; node++) {
                 assertTrue(restarted.out().contains(cluster.spec().nodeName(node) + " was restarted"), restarted.out());
@@ -102,51 +95,6 @@ class RaftAdminIT {
         });
         Outcome verified = admin.run("verify");
         assertEquals(0, verified.exitCode(), verified.toString());
-    }
-
-    /** The command asks this JVM, whose children the brokers are, by a file, and waits until that is gone. */
-    private Outcome rollingRestart() {
-        Path requests = cluster.spec().dir();
-        String request = requests.resolve("restart-").toAbsolutePath() + "{node}";
-        String command = "touch " + request + "; while [ -e " + request + " ]; do sleep 0.1; done";
-        CompletableFuture<Outcome> tool = CompletableFuture.supplyAsync(() -> admin.run(
-                "rolling-restart",
-                "--yes",
-                "--timeout-seconds=90",
-                "--settle-seconds=" + ROUTES_KNOWN.toSeconds(),
-                "--command",
-                command));
-        cluster.await().until("the end of the restarts", RESTARTS_TIMEOUT, () -> {
-            restartOnRequest(requests);
-            return tool.isDone();
-        });
-        return tool.join();
-    }
-
-    private void restartOnRequest(Path requests) {
-        for (int node = 0; node < ClusterSpec.NODES; node++) {
-            Path request = requests.resolve("restart-" + cluster.spec().nodeName(node));
-            if (Files.exists(request)) {
-                restart(node);
-                delete(request);
-            }
-        }
-    }
-
-    private void restart(int node) {
-        cluster.terminate(node);
-        cluster.await()
-                .until("an exit code", TIMEOUT, () -> cluster.exitCode(node).isPresent());
-        assertEquals(OptionalInt.of(0), cluster.exitCode(node), "a broker that is stopped in order");
-        cluster.startNode(node);
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.delete(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** A long run replaces every node, a normal one the leader of a ring. */
