@@ -22,6 +22,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * follows one that has failed.
  */
 final class RingSends {
+    /** Sends of one request. It may have thousands, and all clients of a follower share its way to the leader. */
+    static final int MAX_UNDER_WAY = 16;
+
     private static final int ANY_QUEUE = -1;
 
     /** As much as each call is counted for anyway. */
@@ -41,6 +47,9 @@ final class RingSends {
     private final RingCall call;
     private final String topic;
     private final SendResults results;
+
+    /** What has not begun: lists of runs that follow each other. */
+    private final Queue<List<Run>> chains = new ConcurrentLinkedQueue<>();
 
     /** Messages that are stored together, with their places in the request. */
     private record Run(int queueId, List<SentMessage> messages, List<Integer> places) {
@@ -80,27 +89,25 @@ final class RingSends {
         }));
         for (List<Run> runs : queues.values()) {
             if (runs.stream().flatMap(run -> run.messages.stream()).anyMatch(SentMessage::hasGroup)) {
-                sends.send(runs);
+                sends.chains.add(runs);
             } else {
-                runs.forEach(run -> sends.send(List.of(run)));
+                runs.forEach(run -> sends.chains.add(List.of(run)));
             }
         }
+        // All are taken before the first one ends, and takes the next.
+        Stream.generate(sends.chains::poll)
+                .limit(MAX_UNDER_WAY)
+                .takeWhile(Objects::nonNull)
+                .toList()
+                .forEach(sends::send);
     }
 
     private static List<SentMessage> messages(RingCall call, SendMessageRequest request, @Nullable TopicConfig topic) {
+        admitBodies(call, request);
         List<MessageType> accepted = TopicTypes.accepted(topic);
-        int maxBytes = call.feature(SendFeature.class).limits().maxBodyBytes();
-        int room = maxBytes;
         List<SentMessage> messages = new ArrayList<>(request.getMessagesCount());
         for (Message told : request.getMessagesList()) {
-            SentMessage message = SentMessage.of(told, room);
-            room -= message.body().remaining();
-            if (room < 0) {
-                throw new CodedException(
-                        Code.MESSAGE_BODY_TOO_LARGE,
-                        "the bodies of this request exceed " + maxBytes
-                                + " bytes: send less at once, or raise maxMessageBytes on the brokers");
-            }
+            SentMessage message = SentMessage.of(told);
             if (!accepted.contains(message.type())) {
                 throw new CodedException(
                         Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
@@ -110,13 +117,23 @@ final class RingSends {
             }
             messages.add(message);
         }
-        reserveExpansion(call, maxBytes - room - request.getSerializedSize());
         return messages;
     }
 
-    /** A request counts with the size in which it came, and what it has expanded to may wait as long as an election takes. */
-    private static void reserveExpansion(RingCall call, int bytes) {
-        if (bytes > FREE_EXPANSION_BYTES && !call.reserve(bytes)) {
+    /** Before anything is decompressed. A request has counted with the size in which it came. */
+    private static void admitBodies(RingCall call, SendMessageRequest request) {
+        int maxBytes = call.feature(SendFeature.class).limits().maxBodyBytes();
+        long bytes = request.getMessagesList().stream()
+                .mapToLong(SentMessage::plainBytes)
+                .sum();
+        if (bytes > maxBytes) {
+            throw new CodedException(
+                    Code.MESSAGE_BODY_TOO_LARGE,
+                    "the bodies of this request exceed " + maxBytes
+                            + " bytes: send less at once, or raise maxMessageBytes on the brokers");
+        }
+        int expansion = (int) bytes - request.getSerializedSize();
+        if (expansion > FREE_EXPANSION_BYTES && !call.grpc().carrier().expands(expansion)) {
             throw new CodedException(
                     Code.TOO_MANY_REQUESTS, "too many decompressed bodies wait to be stored; send again");
         }
@@ -151,29 +168,38 @@ final class RingSends {
                 : ANY_QUEUE;
     }
 
-    /** Sends the first run, and the others after it. */
-    private void send(List<Run> runs) {
-        Run run = runs.get(0);
+    /** Sends the first run, and the others after it; then the next chain. */
+    private void send(List<Run> chain) {
+        Run run = chain.get(0);
         Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
                 entries -> {
                     results.put(run.places, entries);
-                    if (runs.size() > 1) {
-                        // This is the thread that applies the log.
-                        List<Run> rest = runs.subList(1, runs.size());
-                        call.onWorker(
-                                Statuses.outcome(nothing -> {}, status -> results.fail(places(rest), status)),
-                                () -> sendInTime(rest));
-                    }
+                    goOn(chain.size() > 1 ? chain.subList(1, chain.size()) : chains.poll());
                 },
-                status -> results.fail(places(runs), status));
+                status -> {
+                    results.fail(places(chain), status);
+                    goOn(chains.poll());
+                });
         call.run(call.feature(SendFeature.class).send(), asSend(run), outcome.from(sent -> entries(run, sent)));
     }
 
-    private void sendInTime(List<Run> runs) {
-        if (call.hasTimeForAttemptAfter(0)) {
-            send(runs);
-        } else {
-            results.fail(places(runs), OUT_OF_TIME);
+    /** On a worker: this may be the thread that applies the log. */
+    private void goOn(@Nullable List<Run> chain) {
+        if (chain != null) {
+            call.onWorker(Statuses.outcome(nothing -> {}, status -> giveUp(chain, status)), () -> {
+                if (call.hasTimeForAttemptAfter(0)) {
+                    send(chain);
+                } else {
+                    giveUp(chain, OUT_OF_TIME);
+                }
+            });
+        }
+    }
+
+    /** Fails this chain, and all that have not begun. */
+    private void giveUp(List<Run> first, Status status) {
+        for (List<Run> chain = first; chain != null; chain = chains.poll()) {
+            results.fail(places(chain), status);
         }
     }
 

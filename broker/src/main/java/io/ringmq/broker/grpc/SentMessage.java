@@ -14,6 +14,7 @@ import io.ringmq.remoting.message.SysFlags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPInputStream;
 
@@ -36,16 +37,16 @@ record SentMessage(SystemProperties system, MessageType type, int sysFlag, Strin
     /**
      * Checks a message. Takes time if it {@link #isGzip}.
      *
-     * @param maxBodyBytes a body that has to be decompressed gets at most one byte more
+     * @param message whose {@link #plainBytes} have been checked
      * @throws CodedException if it is illegal
      */
-    static SentMessage of(Message message, int maxBodyBytes) {
+    static SentMessage of(Message message) {
         SystemProperties system = message.getSystemProperties();
         if (!system.getLiteTopic().isEmpty() || system.getMessageType() == MessageType.LITE) {
             throw new CodedException(Code.NOT_IMPLEMENTED, "RingMQ has no lite topics");
         }
         ByteBuffer body = isGzip(message)
-                ? gunzip(message.getBody(), maxBodyBytes)
+                ? gunzip(message)
                 : message.getBody().asReadOnlyByteBuffer().slice();
         if (!body.hasRemaining()) {
             throw new CodedException(Code.MESSAGE_BODY_EMPTY, "a message needs a body of at least one byte");
@@ -67,9 +68,24 @@ record SentMessage(SystemProperties system, MessageType type, int sysFlag, Strin
                 && body.byteAt(1) == (byte) 0x8b;
     }
 
-    private static ByteBuffer gunzip(ByteString body, int maxBytes) {
-        try (InputStream plain = new GZIPInputStream(body.newInput())) {
-            return ByteBuffer.wrap(plain.readNBytes(maxBytes + 1));
+    /** The size of its body once it is decompressed, as the last four bytes of gzip tell it. A body that belies it is refused. */
+    static long plainBytes(Message message) {
+        ByteString body = message.getBody();
+        return isGzip(message) && body.size() > Integer.BYTES
+                ? Integer.toUnsignedLong(body.substring(body.size() - Integer.BYTES)
+                        .asReadOnlyByteBuffer()
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .getInt())
+                : body.size();
+    }
+
+    private static ByteBuffer gunzip(Message message) {
+        byte[] body = new byte[Math.toIntExact(plainBytes(message))];
+        try (InputStream plain = new GZIPInputStream(message.getBody().newInput())) {
+            if (plain.readNBytes(body, 0, body.length) < body.length || plain.read() >= 0) {
+                throw new IOException("it does not have the size that its end names");
+            }
+            return ByteBuffer.wrap(body);
         } catch (IOException e) {
             throw new CodedException(
                     Code.MESSAGE_CORRUPTED, "the body is not in the format gzip: " + e.getMessage(), e);

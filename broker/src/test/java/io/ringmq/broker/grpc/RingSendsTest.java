@@ -18,6 +18,7 @@ import io.ringmq.broker.ring.ServedRing;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.transport.Workers;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -81,8 +82,24 @@ class RingSendsTest {
         assertEquals(2, stored());
     }
 
-    /** Only the worker uses the ring meanwhile, which is not thread-safe. */
+    /** They would fill the way from a follower to the leader, which all clients of the follower share. */
+    @Test
+    void independentSendsBeginOnlyAFewAtATime() {
+        SendMessageRequest many = request(RingSends.MAX_UNDER_WAY + 3, "");
+
+        List<Code> late = send(many, 1_500, Carrier.NONE);
+
+        assertEquals(RingSends.MAX_UNDER_WAY, stored());
+        assertEquals(3, Collections.frequency(late, Code.REQUEST_TIMEOUT));
+        assertEquals(Collections.nCopies(late.size(), Code.OK), send(many, 100_000, Carrier.NONE));
+    }
+
     private List<Code> send(long deadlineMs, Carrier carrier) {
+        return send(request(4, "g"), deadlineMs, carrier);
+    }
+
+    /** Only the worker uses the ring meanwhile, which is not thread-safe. */
+    private List<Code> send(SendMessageRequest request, long deadlineMs, Carrier carrier) {
         LongSupplier uptimeMs = () -> 1_000 * stored();
         GrpcClient client = new GrpcClient(
                 "g1",
@@ -104,7 +121,7 @@ class RingSendsTest {
                         .map(entry -> entry.getStatus().getCode())
                         .toList()),
                 status -> answer.complete(List.of(status.getCode())));
-        call.onWorker(outcome, () -> RingSends.store(call, request(), outcome));
+        call.onWorker(outcome, () -> RingSends.store(call, request, outcome));
         List<Code> codes = answer.join();
         CompletableFuture<Boolean> idle = new CompletableFuture<>();
         assertTrue(workers.offer(this, () -> idle.complete(true)) && idle.join());
@@ -112,15 +129,17 @@ class RingSendsTest {
     }
 
     /** Plain and compressed bodies cannot share a send. */
-    private static SendMessageRequest request() {
+    private static SendMessageRequest request(int messages, String group) {
         SendMessageRequest.Builder request = SendMessageRequest.newBuilder();
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < messages; i++) {
             Message.Builder message = request.addMessagesBuilder().setBody(ZLIB);
             message.getTopicBuilder().setName("t");
             message.getSystemPropertiesBuilder()
                     .setMessageId("m" + i)
-                    .setMessageGroup("g")
                     .setBodyEncoding(i % 2 == 0 ? Encoding.GZIP : Encoding.IDENTITY);
+            if (!group.isEmpty()) {
+                message.getSystemPropertiesBuilder().setMessageGroup(group);
+            }
         }
         return request.build();
     }

@@ -75,7 +75,9 @@ class GrpcNodesTest {
     @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
     void bodiesThatHaveExpandedAndWaitForAQuorumAreBounded(@TempDir Path dir) throws IOException {
         Message.Builder packed = GrpcProducersTest.gzip("x".repeat(4_000_000));
-        try (Nodes nodes = new Nodes(dir, "electionTimeoutMs=5000").withGrpc().startAll()) {
+        try (Nodes nodes = new Nodes(dir, "electionTimeoutMs=5000", "maxRequestBytesInFlight=36MiB")
+                .withGrpc()
+                .startAll()) {
             nodes.topic("packed", 1, Map.of());
             int leader = nodes.awaitLeader(0);
             try (RawClient client = RawClient.of(nodes, leader)) {

@@ -217,6 +217,9 @@ class GrpcProducersTest {
 
         assertEquals(List.of("small"), stock.bodies("packed", 0));
         assertEquals(Code.MESSAGE_BODY_TOO_LARGE, code(gzip("x".repeat(1 << 20))));
+        Message.Builder longerThanItSays = gzip("x".repeat(1 << 20));
+        longerThanItSays.setBody(longerThanItSays.getBody().concat(gzip("x").getBody()));
+        assertEquals(Code.MESSAGE_CORRUPTED, code(longerThanItSays));
     }
 
     static Message.Builder gzip(String body) throws IOException {

@@ -18,6 +18,11 @@ public interface Carrier {
         return true;
     }
 
+    /** Counts what compressed bodies are about to expand to as a part of the request; false if there is no room. */
+    default boolean expands(int bytes) {
+        return reserve(bytes);
+    }
+
     default void awaitRoom(int answerBytes, Consumer<Boolean> then) {
         then.accept(true);
     }

@@ -157,6 +157,14 @@ public final class Exchange implements Carrier {
         return !isAnswered;
     }
 
+    @Override
+    public synchronized boolean expands(int bytes) {
+        long counted = Math.min(bytes, PortMemory.LARGEST_CALL_BYTES - requestBytes);
+        boolean taken = hasRequest && memory.requests().take(connection.requestBytes, counted);
+        requestBytes += taken ? counted : 0;
+        return taken;
+    }
+
     /** The messages that a stream has received so far need no memory any more. */
     public synchronized void served() {
         releaseRequest(servedBytes);
