@@ -22,7 +22,10 @@ final class GrpcBout implements Pressure {
     private static final int SLOW_READER_CALLS = 8;
     private static final int IDLE_LINES = 10;
     private static final int SWARM_LINES = 16;
-    private static final int CROWD_LINES = 2_000;
+
+    /** A node of 256 MiB takes 1,638 connections of gRPC. Beyond that it closes everybody's new ones, as its limits say. */
+    private static final int CROWD_LINES = 1_200;
+
     private static final int WINDOW = 8;
     private static final long IMPATIENT_MS = 100;
 
