@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** A call of a gRPC client that a ring on this node has admitted. Thread-safe. */
 final class RingCall implements Call {
+    /** Operations of one call at a time. It may have thousands, and all clients of a follower share its way to the leader. */
+    static final int MAX_UNDER_WAY = 16;
+
     /** Between two attempts of an operation that finds no leader; each has waited for one itself. */
     private static final long RETRY_MS = 50;
 

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * follows one that has failed.
  */
 final class RingSends {
-    /** Sends of one request. It may have thousands, and all clients of a follower share its way to the leader. */
-    static final int MAX_UNDER_WAY = 16;
-
     private static final int ANY_QUEUE = -1;
 
     /** As much as each call is counted for anyway. */
@@ -96,7 +93,7 @@ final class RingSends {
         }
         // All are taken before the first one ends, and takes the next.
         Stream.generate(sends.chains::poll)
-                .limit(MAX_UNDER_WAY)
+                .limit(RingCall.MAX_UNDER_WAY)
                 .takeWhile(Objects::nonNull)
                 .toList()
                 .forEach(sends::send);

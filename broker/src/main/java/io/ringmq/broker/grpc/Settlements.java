@@ -21,6 +21,7 @@ import io.ringmq.broker.pop.Changed;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.Receipt;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ import java.util.stream.IntStream;
 /** AckMessage, ChangeInvisibleDuration and ForwardMessageToDeadLetterQueue. A receipt handle names the ring. */
 final class Settlements {
     private static final int MAX_ENTRIES = 1_024;
+    private static final Status OUT_OF_TIME = Statuses.of(
+            Code.REQUEST_TIMEOUT, "not acknowledged: the entries before it have used up the time of the call");
 
     private Settlements() {}
 
@@ -124,7 +127,31 @@ final class Settlements {
                     voidIfDeleted(Statuses.outcome(done -> told.done(Statuses.OK), told::done)),
                     attempt -> call.run(acknowledge, receipt, attempt)));
         }
-        Gathering.all(entries, outcome.from(statuses -> answer(request, statuses)));
+        inWaves(call, entries, new ArrayList<>(), outcome.from(statuses -> answer(request, statuses)));
+    }
+
+    /** Runs the entries that have no status yet, a few at a time, while somebody waits for them. */
+    private static void inWaves(
+            RingCall call,
+            List<Consumer<Outcome<Status>>> entries,
+            List<Status> statuses,
+            Outcome<List<Status>> outcome) {
+        Consumer<Status> endWith = ofTheRest -> {
+            statuses.addAll(Collections.nCopies(entries.size() - statuses.size(), ofTheRest));
+            outcome.done(statuses);
+        };
+        int end = Math.min(statuses.size() + RingCall.MAX_UNDER_WAY, entries.size());
+        Gathering.all(entries.subList(statuses.size(), end), outcome.after(wave -> {
+            statuses.addAll(wave);
+            if (end == entries.size()) {
+                outcome.done(statuses);
+            } else if (call.hasTimeForAttemptAfter(0)) {
+                call.onWorker(
+                        Statuses.outcome(nothing -> {}, endWith), () -> inWaves(call, entries, statuses, outcome));
+            } else {
+                endWith.accept(OUT_OF_TIME);
+            }
+        }));
     }
 
     private static List<AckMessageResponse> answer(AckMessageRequest request, List<Status> statuses) {

@@ -85,11 +85,11 @@ class RingSendsTest {
     /** They would fill the way from a follower to the leader, which all clients of the follower share. */
     @Test
     void independentSendsBeginOnlyAFewAtATime() {
-        SendMessageRequest many = request(RingSends.MAX_UNDER_WAY + 3, "");
+        SendMessageRequest many = request(RingCall.MAX_UNDER_WAY + 3, "");
 
         List<Code> late = send(many, 1_500, Carrier.NONE);
 
-        assertEquals(RingSends.MAX_UNDER_WAY, stored());
+        assertEquals(RingCall.MAX_UNDER_WAY, stored());
         assertEquals(3, Collections.frequency(late, Code.REQUEST_TIMEOUT));
         assertEquals(Collections.nCopies(late.size(), Code.OK), send(many, 100_000, Carrier.NONE));
     }

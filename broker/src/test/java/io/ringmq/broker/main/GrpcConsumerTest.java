@@ -36,6 +36,8 @@ import io.ringmq.remoting.message.SysFlags;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -183,6 +185,25 @@ class GrpcConsumerTest {
         assertEquals(Code.OK, both.getEntries(1).getStatus().getCode());
         assertEquals(Code.BAD_REQUEST, consumer.ack().getStatus().getCode());
         assertEquals(List.of(), consumer.deadLetters());
+    }
+
+    @Test
+    void eachOfManyEntriesIsAcknowledgedAndHasItsOwnStatus() {
+        RawConsumer consumer = consumer("many", false, "a", "b");
+        List<Message> messages = consumer.await(consumer.request());
+        assertEquals(Code.OK, consumer.ack(messages.get(0)));
+        List<String> handles = new ArrayList<>(Collections.nCopies(40, RawConsumer.handle(messages.get(0))));
+        handles.set(35, RawConsumer.handle(messages.get(1)));
+
+        AckMessageResponse answer = consumer.ack(handles.toArray(String[]::new));
+
+        List<Code> expected = new ArrayList<>(Collections.nCopies(40, Code.INVALID_RECEIPT_HANDLE));
+        expected.set(35, Code.OK);
+        assertEquals(
+                expected,
+                answer.getEntriesList().stream()
+                        .map(entry -> entry.getStatus().getCode())
+                        .toList());
     }
 
     @Test
