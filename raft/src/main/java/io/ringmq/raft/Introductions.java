@@ -12,6 +12,9 @@ public interface Introductions {
     /** What this node tells. */
     Introduction own();
 
+    /** Changes what this node tells of its service to readers. */
+    void tell(Introduction.Reading reading);
+
     /**
      * What the other members, voters and learners, told last. They are asked every few seconds. One that has not answered since
      * this node's start is missing.

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.ringmq.raft.LogApplier.CommittedEntry;
 import io.ringmq.raft.LogApplier.RecordResults;
 import io.ringmq.raft.ProposalBatch.BatchClosure;
+import io.ringmq.raft.rpc.CommitNotices;
 import io.ringmq.raft.storage.StoredGate;
 import io.ringmq.store.FatalErrors;
 import io.ringmq.store.commitlog.FramePosition;
@@ -37,6 +38,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private final StoredGate gate;
     private final Leadership leadership;
     private final GroupSnapshots snapshots;
+    private final CommitNotices notices;
     private final Runnable votersChanged;
 
     /** @param votersChanged called on the apply thread when a change of voters is committed */
@@ -45,7 +47,9 @@ final class LogStateMachine extends StateMachineAdapter {
             StoredGate gate,
             Leadership leadership,
             GroupSnapshots snapshots,
+            CommitNotices notices,
             Runnable votersChanged) {
+        this.notices = notices;
         this.applier = applier;
         this.gate = gate;
         this.leadership = leadership;
@@ -57,6 +61,7 @@ final class LogStateMachine extends StateMachineAdapter {
     public void onApply(Iterator entries) {
         List<BatchClosure> run = new ArrayList<>();
         int bytes = 0;
+        long lastIndex = 0;
         try {
             while (entries.hasNext()) {
                 Closure done = entries.done();
@@ -65,7 +70,8 @@ final class LogStateMachine extends StateMachineAdapter {
                     leadership.stats().quorum().ended(proposed.batch().departedNanos());
                     run.add(proposed);
                 }
-                bytes += apply(entries.getIndex(), entries.getTerm(), entries.getData(), done);
+                lastIndex = entries.getIndex();
+                bytes += apply(lastIndex, entries.getTerm(), entries.getData(), done);
                 if (bytes >= MAX_RUN_BYTES) {
                     applier.endOfRun();
                     bytes = 0;
@@ -82,6 +88,7 @@ final class LogStateMachine extends StateMachineAdapter {
             throw e;
         }
         run.forEach(done -> done.run(Status.OK()));
+        notices.committed(lastIndex);
     }
 
     /**

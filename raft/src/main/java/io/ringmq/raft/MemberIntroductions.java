@@ -1,5 +1,6 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.rpc.CommitNotices;
 import io.ringmq.raft.rpc.Introduction;
 import io.ringmq.raft.rpc.PeerView;
 import java.util.Collection;
@@ -21,18 +22,23 @@ final class MemberIntroductions implements Introductions {
     private final Guards guards;
     private final Supplier<List<RaftPeer>> others;
     private final Function<Collection<RaftPeer>, CompletableFuture<Map<RaftPeer, PeerView>>> views;
+    private final CommitNotices notices;
     private final AtomicBoolean refused = new AtomicBoolean();
     private volatile Map<RaftPeer, Introduction> known = Map.of();
+    private volatile Introduction.Reading reading = Introduction.Reading.NONE;
 
     /**
      * @param others the members but for this node
      * @param views asks peers, and hands their answers to {@link #heard}
+     * @param notices hears which members have readers
      */
     MemberIntroductions(
             String group,
             Guards guards,
             Supplier<List<RaftPeer>> others,
-            Function<Collection<RaftPeer>, CompletableFuture<Map<RaftPeer, PeerView>>> views) {
+            Function<Collection<RaftPeer>, CompletableFuture<Map<RaftPeer, PeerView>>> views,
+            CommitNotices notices) {
+        this.notices = notices;
         this.group = group;
         this.guards = guards;
         this.others = others;
@@ -41,7 +47,12 @@ final class MemberIntroductions implements Introductions {
 
     @Override
     public Introduction own() {
-        return guards.introduction().get();
+        return guards.introduction().get().withReading(reading);
+    }
+
+    @Override
+    public void tell(Introduction.Reading now) {
+        reading = now;
     }
 
     @Override
@@ -63,7 +74,15 @@ final class MemberIntroductions implements Introductions {
     private synchronized void keepOnly(List<RaftPeer> members) {
         Map<RaftPeer, Introduction> kept = new HashMap<>(known);
         kept.keySet().retainAll(members);
-        known = Map.copyOf(kept);
+        remember(kept);
+    }
+
+    private void remember(Map<RaftPeer, Introduction> told) {
+        known = Map.copyOf(told);
+        notices.sendTo(told.entrySet().stream()
+                .filter(peer -> peer.getValue().reading().hasReaders())
+                .map(peer -> JRaftPeers.peerId(peer.getKey()))
+                .toList());
     }
 
     /** This node's binding settings are not those of the group. */
@@ -78,7 +97,7 @@ final class MemberIntroductions implements Introductions {
     synchronized void heard(RaftPeer peer, Introduction told) {
         Map<RaftPeer, Introduction> next = new HashMap<>(known);
         Introduction before = next.put(peer, told);
-        known = Map.copyOf(next);
+        remember(next);
         if (!told.release().equals(before == null ? own().release() : before.release())) {
             LOG.info("Group {}: {} runs {}", group, peer, told.describe());
         }

@@ -239,7 +239,12 @@ public final class RaftHost implements AutoCloseable {
         nodeOptions.setInitialConf(JRaftPeers.configuration(participation.founders()));
         NewVoter newVoter = new NewVoter(node, options.self(), lifecycle::term);
         nodeOptions.setFsm(new LogStateMachine(
-                applier, files.gate(), leadership, snapshots, () -> background.execute(newVoter::votersChanged)));
+                applier,
+                files.gate(),
+                leadership,
+                snapshots,
+                nodeOptions.notices(),
+                () -> background.execute(newVoter::votersChanged)));
         GroupStorage storage = new GroupStorage(
                 files.log(),
                 files.meta(),
@@ -280,7 +285,11 @@ public final class RaftHost implements AutoCloseable {
                 log,
                 background,
                 contact -> new MemberIntroductions(
-                        group.name(), options.guards(), () -> others(group, node), contact::views));
+                        group.name(),
+                        options.guards(),
+                        () -> others(group, node),
+                        contact::views,
+                        nodeOptions.notices()));
     }
 
     /** By the log, or by the settings while that names nobody. */

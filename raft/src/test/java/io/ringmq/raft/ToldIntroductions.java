@@ -10,9 +10,16 @@ public final class ToldIntroductions implements Introductions {
     /** The members that run. */
     public final Map<RaftPeer, Introduction> told = new HashMap<>();
 
+    private Introduction own = Introduction.NONE;
+
     @Override
     public Introduction own() {
-        return Introduction.NONE;
+        return own;
+    }
+
+    @Override
+    public void tell(Introduction.Reading reading) {
+        own = own.withReading(reading);
     }
 
     @Override

@@ -95,8 +95,8 @@ final class Keys {
             "zone",
             "none",
             "a name, or none",
-            "The availability zone or rack of this node. Metrics and the console show it, and"
-                    + " replication between different zones is compressed.");
+            "The availability zone or rack of this node. Consumers of the zone read from it, replication"
+                    + " between different zones is compressed, and metrics and the console show it.");
     static final Key<Boolean> COMPRESS_BETWEEN_ZONES = Key.flag(
             "compressBetweenZones",
             true,
@@ -406,7 +406,8 @@ final class Keys {
                     ServerKeys.TLS_CLIENT_CERTIFICATES,
                     TLS_BETWEEN_NODES),
             SecuritySettings.KEYS,
-            new KeyGroup("Monitoring", HTTP_PORT, ZONE, METRICS_MAX_NAMES),
+            new KeyGroup("Monitoring", HTTP_PORT, METRICS_MAX_NAMES),
+            new KeyGroup("Zones", ZONE, Zones.NETWORKS, COMPRESS_BETWEEN_ZONES),
             new KeyGroup(
                     "Topics, groups and messages",
                     MAX_MESSAGE_BYTES,
@@ -445,8 +446,7 @@ final class Keys {
                     HEARTBEATS_PER_TIMEOUT,
                     MAX_BATCH_BYTES,
                     MAX_BATCHES_IN_FLIGHT,
-                    MAX_PENDING_BYTES,
-                    COMPRESS_BETWEEN_ZONES));
+                    MAX_PENDING_BYTES));
 
     static final List<Key<?>> ALL =
             GROUPS.stream().<Key<?>>flatMap(group -> group.keys().stream()).toList();

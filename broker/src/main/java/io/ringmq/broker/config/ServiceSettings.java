@@ -31,9 +31,14 @@ public record ServiceSettings(
      * @param maxLongPolls pull requests per ring that may wait for messages
      * @param followerReadBytes distance to the end of the log at which a consumer is sent to a follower
      * @param groupExpirySeconds how long an idle group stays; 0 for ever
+     * @param zones where the node and its consumers are
      */
     public record Consumers(
-            int offsetCommitIntervalMs, int maxLongPolls, long followerReadBytes, int groupExpirySeconds) {}
+            int offsetCommitIntervalMs,
+            int maxLongPolls,
+            long followerReadBytes,
+            int groupExpirySeconds,
+            Zones zones) {}
 
     static ServiceSettings of(Settings values) {
         return new ServiceSettings(
@@ -48,6 +53,7 @@ public record ServiceSettings(
                         values.get(Keys.OFFSET_COMMIT_INTERVAL_MS),
                         values.get(Keys.MAX_LONG_POLLS),
                         values.get(Keys.FOLLOWER_READ_BYTES),
-                        values.get(Keys.GROUP_EXPIRY_SEC)));
+                        values.get(Keys.GROUP_EXPIRY_SEC),
+                        Zones.of(values)));
     }
 }

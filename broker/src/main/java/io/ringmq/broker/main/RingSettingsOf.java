@@ -40,6 +40,7 @@ final class RingSettingsOf {
                     new SendLimits(
                             service.maxMessageBytes(), MAX_BATCH_MESSAGES, service.maxDelaySeconds() * MS_PER_SECOND),
                     PullLimits.defaults().withFarBehindBytes(service.consumers().followerReadBytes()),
+                    service.consumers().zones(),
                     new OffsetCommits.Bounds(service.consumers().offsetCommitIntervalMs(), MAX_PENDING_OFFSETS),
                     new WaitingRequests.Bounds(
                             MAX_LONG_POLLS_PER_QUEUE, service.consumers().maxLongPolls()),

@@ -13,6 +13,7 @@ import io.ringmq.broker.table.RowView;
 import io.ringmq.broker.timer.Timers;
 import io.ringmq.broker.traffic.Traffic;
 import io.ringmq.broker.traffic.Traffic.Flow;
+import io.ringmq.broker.traffic.ZoneTraffic.ClientZone;
 import io.ringmq.broker.transaction.Transactions;
 import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.message.TopicNames;
@@ -64,11 +65,28 @@ public final class ServiceMetrics {
                 "rocketmq_message_size", "Bytes of a stored message.", sizes.bounds(), sizes.counts(), sizes.sum(), 1);
         samples.gauge("ringmq_feature_level", "The feature level of the ring.", state.featureLevel());
         budgets(samples);
+        for (ClientZone zone : ClientZone.values()) {
+            pulled(samples, zone, true);
+            pulled(samples, zone, false);
+        }
         if (leads) {
             state(samples, names);
             clients(samples, names);
             lag.collect(samples, names, nowMs);
         }
+    }
+
+    private void pulled(Samples ofRing, ClientZone zone, boolean asLeader) {
+        Samples samples = ofRing.with("client_zone", zone.name().toLowerCase(Locale.ROOT))
+                .with("served_as", asLeader ? "leader" : "follower");
+        samples.counter(
+                "ringmq_pulled_messages_total",
+                "Messages handed to pulls, by the zone of the consumer.",
+                traffic.zones().messages(zone, asLeader));
+        samples.counter(
+                "ringmq_pulled_bytes_total",
+                "Bytes handed to pulls, by the zone of the consumer.",
+                traffic.zones().bytes(zone, asLeader));
     }
 
     private void budgets(Samples samples) {

@@ -1,5 +1,6 @@
 package io.ringmq.broker.pull;
 
+import io.ringmq.broker.config.Zones;
 import io.ringmq.broker.feature.ClientEndpoint;
 import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.LeaderRelay;
@@ -9,6 +10,7 @@ import io.ringmq.broker.feature.Refusal.Reason;
 import io.ringmq.broker.feature.RefusedException;
 import io.ringmq.broker.feature.RemotingCall;
 import io.ringmq.broker.feature.RingRuntime;
+import io.ringmq.broker.feature.Timer;
 import io.ringmq.broker.feature.WaitingRequests;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupWire;
@@ -21,17 +23,22 @@ import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.broker.topic.StandbyQueue;
 import io.ringmq.broker.topic.TopicSource;
 import io.ringmq.broker.traffic.Traffic;
+import io.ringmq.broker.traffic.ZoneTraffic;
+import io.ringmq.broker.traffic.ZoneTraffic.ClientZone;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** {@link Pulls}, and their remoting face. */
 public final class PullFeature implements Feature.Arrivals {
@@ -41,6 +48,9 @@ public final class PullFeature implements Feature.Arrivals {
     private final Membership membership;
     private final StandbyQueue known;
     private final ReplicaHint hint;
+    private final ZoneReplicas replicas;
+    private final ZoneTraffic counted;
+    private final Timer timer;
 
     /** @param traffic counts the messages handed out */
     public PullFeature(
@@ -54,21 +64,26 @@ public final class PullFeature implements Feature.Arrivals {
             FilterCompiler filters,
             Traffic traffic,
             PullLimits limits,
+            ZoneReplicas replicas,
             WaitingRequests.Bounds waiting,
             LeaderRelay relay,
             RingRuntime runtime) {
         this.relay = relay;
         this.membership = membership;
         this.proposals = proposals;
+        this.replicas = replicas;
+        counted = traffic.zones();
+        timer = runtime.timer();
         pulls = new Pulls(
                 proposals,
                 new PullChecks(view, topics, membership.consumers(), filters),
                 new PullProgress(proposals, view, commits),
                 new QueueReader(view, stored, limits, traffic),
-                new Pulls.Settings(waiting, limits.maxHoldMs(), relay.isBehindOneAddress()),
+                new Pulls.Settings(waiting, limits.maxHoldMs(), relay.isBehindOneAddress(), replicas::serves),
                 runtime);
         known = new StandbyQueue(view);
-        hint = new ReplicaHint(group, relay.isBehindOneAddress() ? Long.MAX_VALUE : limits.farBehindBytes());
+        hint = new ReplicaHint(group, replicas, relay.isBehindOneAddress() ? Long.MAX_VALUE : limits.farBehindBytes());
+        replicas.start(pulls::wakeAll);
     }
 
     /** Reads a queue, on any node. It reads the log, so it belongs on a worker. */
@@ -96,9 +111,21 @@ public final class PullFeature implements Feature.Arrivals {
     /** PULL_MESSAGE (11) and LITE_PULL_MESSAGE (361), which mean the same. */
     private void handle(Command request, Responder responder) {
         RemotingCall call = new RemotingCall(request, responder);
+        PullRequest pull = parse(request);
+        String zone = zoneOf(request, call.client());
+        boolean byZone = !zone.isEmpty();
+        if (byZone) {
+            replicas.pulledFrom(zone);
+        }
+        Consumer<Pulled> reply = pulled -> reply(request, responder, zone, pull.queue(), pulled);
         try {
-            pulls.run(call, parse(request), call.replying(pulled -> reply(request, responder, pulled)));
+            pulls.run(call, pull, byZone, call.replying(reply));
         } catch (RefusedException e) {
+            if (byZone && !replicas.serves() && !proposals.isLeader()) {
+                // This replica may be out of date, and a refusal suggests no other.
+                timer.after(Pulls.PARTING_HOLD_MS, () -> reply.accept(nothingAt(pull.offset())));
+                return;
+            }
             Reason reason = e.refusal().reason();
             // The leader may have had the heartbeat that is missing here.
             boolean lacksHeartbeat = reason == Reason.UNKNOWN_SUBSCRIPTION || reason == Reason.STALE_SUBSCRIPTION;
@@ -107,6 +134,23 @@ public final class PullFeature implements Feature.Arrivals {
             }
             relay.passOn(request, responder);
         }
+    }
+
+    private static Pulled nothingAt(long offset) {
+        return new Pulled(
+                Verdict.NOTHING, new Found(Found.Status.AT_END, List.of(), null, offset, 0, offset, -1), null);
+    }
+
+    /** Empty if it is not known. Behind one address only the SDK can turn to another replica. */
+    private String zoneOf(Command request, ClientEndpoint client) {
+        Zones zones = replicas.zones();
+        if (!zones.areKnown()) {
+            return "";
+        }
+        String told = ZoneFields.clientZone(request);
+        return told.isEmpty() && !relay.isBehindOneAddress()
+                ? zones.zoneOf(client.address().getAddress())
+                : told;
     }
 
     private static PullRequest parse(Command request) {
@@ -127,8 +171,8 @@ public final class PullFeature implements Feature.Arrivals {
                 header.has(PullMessageHeader.COMMIT_OFFSET) ? header.commitOffset() : -1);
     }
 
-    /** An answer without messages names the leader. Behind one address a client cannot turn to it, so its pull is passed on. */
-    private void reply(Command request, Responder responder, Pulled pulled) {
+    /** Behind one address a client cannot turn to the leader, so its pull is passed on. */
+    private void reply(Command request, Responder responder, String zone, TopicQueue queue, Pulled pulled) {
         if (pulled.verdict() == Verdict.ASK_LEADER
                 && relay.isBehindOneAddress()
                 && !LeaderFields.isRedirectable(request)) {
@@ -136,14 +180,27 @@ public final class PullFeature implements Feature.Arrivals {
             return;
         }
         Found found = pulled.found();
+        long suggested = zone.isEmpty() ? hint.suggestedBrokerId(found) : hint.suggestedBrokerId(zone, queue, pulled);
         Command answer = request.reply(codeOf(pulled.verdict()), found.status().name())
                 .withHeader(new PullMessageResponseHeader(
-                        hint.suggestedBrokerId(found), found.nextOffset(), found.minOffset(), found.maxOffset()));
+                        suggested, found.nextOffset(), found.minOffset(), found.maxOffset()));
+        answer = zone.isEmpty() ? answer : ZoneFields.suggestedByZone(answer);
+        if (pulled.verdict() == Verdict.MESSAGES) {
+            counted.pulled(
+                    seenFromHere(zone), proposals.isLeader(), found.entries().size(), found.bytes());
+        }
         if (pulled.memory() != null) {
             responder.reply(answer, pulled.memory());
         } else {
             responder.reply(found.body() == null ? answer : answer.withBody(found.body()));
         }
+    }
+
+    private ClientZone seenFromHere(String zone) {
+        if (zone.isEmpty()) {
+            return ClientZone.UNKNOWN;
+        }
+        return zone.equals(replicas.zones().own()) ? ClientZone.SAME : ClientZone.OTHER;
     }
 
     private static int codeOf(Verdict verdict) {
@@ -158,6 +215,16 @@ public final class PullFeature implements Feature.Arrivals {
     @Override
     public void messagesArrived(String topic, int queueId, long maxOffset) {
         pulls.messagesArrived(new TopicQueue(topic, queueId), maxOffset);
+    }
+
+    @Override
+    public void leaderStarted() {
+        replicas.leaderStarted();
+    }
+
+    @Override
+    public void close() {
+        replicas.close();
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import java.time.Clock;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +45,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On MOVED clients overwrite their progress, so it is answered only when it is certain: a follower may lag or have deleted
  * more than the leader, and a new leader first waits until it has applied all that was committed before it. Behind one address a
- * client cannot turn to the leader: there a follower makes sure of the end as a leader does.
+ * client cannot turn to the leader, and a consumer that reads in its zone should not: for these a follower makes sure of the end as a
+ * leader does, and has the leader end resets.
  */
 final class Pulls implements Operation<PullRequest, Pulled> {
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
+
+    /** The longest wait of a consumer that is to turn to the leader. Not 0: its route may still name this node as the leader. */
+    static final long PARTING_HOLD_MS = 250;
 
     private final Proposals proposals;
     private final PullChecks checks;
@@ -58,8 +63,14 @@ final class Pulls implements Operation<PullRequest, Pulled> {
     private final Clock clock;
     private final Executor executor;
 
-    /** @param maxHoldMs longest wait for messages */
-    record Settings(WaitingRequests.Bounds waiting, long maxHoldMs, boolean behindOneAddress) {}
+    /**
+     * What is the same for all pulls.
+     *
+     * @param maxHoldMs longest wait for messages
+     * @param servesZone see {@link ZoneReplicas#serves}
+     */
+    record Settings(
+            WaitingRequests.Bounds waiting, long maxHoldMs, boolean behindOneAddress, BooleanSupplier servesZone) {}
 
     Pulls(
             Proposals proposals,
@@ -80,15 +91,24 @@ final class Pulls implements Operation<PullRequest, Pulled> {
 
     @Override
     public void run(Call call, PullRequest request, Outcome<Pulled> outcome) {
+        run(call, request, false, outcome);
+    }
+
+    /** @param byZone whether the consumer is sent to replicas by its zone */
+    void run(Call call, PullRequest request, boolean byZone, Outcome<Pulled> outcome) {
         MessageFilter filter = checks.filter(request, call.client());
         progress.commit(call, request);
-        long holdMs = Math.min(Math.min(request.holdMs(), settings.maxHoldMs), call.remainingMs());
-        new Pull(call, request, filter, clock.millis() + holdMs, outcome).attempt(request.offset());
+        new Pull(call, request, filter, byZone, outcome).attempt(request.offset());
     }
 
     /** Wakes the pulls that wait for an offset below {@code maxOffset}. */
     void messagesArrived(TopicQueue queue, long maxOffset) {
         polling.wake(queue, pull -> pull.fromOffset() < maxOffset);
+    }
+
+    /** Has every pull that waits find out whether it may go on waiting. */
+    void wakeAll() {
+        polling.wakeAll();
     }
 
     void disconnected(ClientEndpoint client) {
@@ -104,25 +124,48 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         private final Call call;
         private final PullRequest request;
         private final MessageFilter filter;
-        private final long deadlineMs;
+        private final long startMs = clock.millis();
+        private final long holdMs;
+        private final boolean byZone;
         private final Outcome<Pulled> outcome;
+        private boolean isCurrent;
 
-        Pull(Call call, PullRequest request, MessageFilter filter, long deadlineMs, Outcome<Pulled> outcome) {
+        Pull(Call call, PullRequest request, MessageFilter filter, boolean byZone, Outcome<Pulled> outcome) {
             this.call = call;
             this.request = request;
             this.filter = filter;
-            this.deadlineMs = deadlineMs;
+            holdMs = Math.min(Math.min(request.holdMs(), settings.maxHoldMs), call.remainingMs());
+            this.byZone = byZone;
             this.outcome = outcome;
         }
 
         void attempt(long fromOffset) {
+            if (byZone && !proposals.isLeader() && progress.pendingReset(request) != null) {
+                // The consumer may have come from the leader, which has ended this reset.
+                proposals.afterBarrier(
+                        () -> later(() -> attemptNow(fromOffset)),
+                        () -> later(() -> read(fromOffset, Integer.MAX_VALUE)));
+            } else {
+                attemptNow(fromOffset);
+            }
+        }
+
+        private boolean staysHere() {
+            return byZone || settings.behindOneAddress;
+        }
+
+        private boolean isParting() {
+            return byZone && !settings.servesZone.getAsBoolean() && !proposals.isLeader();
+        }
+
+        private void attemptNow(long fromOffset) {
             long redirection = progress.redirection(call, request, fromOffset);
             if (redirection != PullProgress.NONE) {
                 answer(Verdict.MOVED, find(fromOffset, Integer.MAX_VALUE).withoutMessages(redirection));
                 return;
             }
             boolean leads = proposals.isLeader();
-            OffsetCommit reached = leads || settings.behindOneAddress ? progress.pendingReset(request) : null;
+            OffsetCommit reached = leads || staysHere() ? progress.pendingReset(request) : null;
             if (reached != null && leads) {
                 progress.end(reached, outcome, () -> later(() -> read(fromOffset, Integer.MAX_VALUE)));
                 return;
@@ -139,6 +182,12 @@ final class Pulls implements Operation<PullRequest, Pulled> {
 
         private void read(long fromOffset, int roomBytes) {
             Found found = find(fromOffset, roomBytes);
+            if (mayTakeForTheEnd(found)) {
+                isCurrent = true;
+                Runnable again = () -> later(() -> read(fromOffset, roomBytes));
+                proposals.afterBarrier(again, again);
+                return;
+            }
             switch (found.status()) {
                 case FOUND -> answerWhenRoom(found, fromOffset);
                 case NO_MATCH -> answer(Verdict.AGAIN, found);
@@ -146,6 +195,15 @@ final class Pulls implements Operation<PullRequest, Pulled> {
                 case AT_END -> waitOrAnswer(found);
                 case BEYOND_END -> beyondEnd(found.withNextOffset(fromOffset));
             }
+        }
+
+        /** A consumer that does not wait may stop at the end, so a follower first applies what is committed, if it can. */
+        private boolean mayTakeForTheEnd(Found found) {
+            return byZone
+                    && holdMs == 0
+                    && !isCurrent
+                    && found.nextOffset() == found.maxOffset()
+                    && !proposals.isLeader();
         }
 
         private void belowStart(Found found, long fromOffset) {
@@ -160,7 +218,7 @@ final class Pulls implements Operation<PullRequest, Pulled> {
             Runnable certain = () -> later(() -> answerCertain(nothing.nextOffset()));
             if (proposals.isLeader()) {
                 proposals.afterBarrier(certain, () -> later(() -> answer(Verdict.NOTHING, nothing)));
-            } else if (settings.behindOneAddress) {
+            } else if (staysHere()) {
                 proposals.afterBarrier(certain, () -> later(() -> waitOrAnswer(nothing)));
             } else {
                 waitOrAnswer(nothing);
@@ -178,17 +236,18 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         }
 
         private void waitOrAnswer(Found nothing) {
-            long holdMs = deadlineMs - clock.millis();
-            if (holdMs <= 0) {
+            boolean parting = isParting();
+            long leftMs = startMs + (parting ? Math.min(holdMs, PARTING_HOLD_MS) : holdMs) - clock.millis();
+            if (leftMs <= 0) {
                 answerNothing(nothing);
                 return;
             }
             long fromOffset = nothing.nextOffset();
             WaitingPull waits =
                     new WaitingPull(fromOffset, () -> guarded(() -> attempt(fromOffset)), () -> answerNothing(nothing));
-            if (polling.hold(request.queue(), holdMs, call, waits)) {
-                // Messages may have arrived since the read.
-                messagesArrived(request.queue(), reader.maxOffset(request));
+            if (polling.hold(request.queue(), leftMs, call, waits)) {
+                // Messages may have arrived since the read, or this replica has given its zone up.
+                messagesArrived(request.queue(), !parting && isParting() ? Long.MAX_VALUE : reader.maxOffset(request));
             } else {
                 refuseToHold();
             }

@@ -2,23 +2,47 @@ package io.ringmq.broker.pull;
 
 import io.ringmq.broker.feature.BrokerIds;
 import io.ringmq.broker.feature.RingIdentity;
+import io.ringmq.broker.pull.Pulled.Verdict;
+import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
 import java.util.List;
 
 /**
- * Which replica a consumer should pull from next: the leader, unless it reads far behind the end of the log. Old
- * messages come from disk, and a follower can spare that better.
+ * Which replica a consumer should pull from next. If its zone is known, that is a replica of the zone, or else the leader. Any other
+ * stays with the leader unless it reads far behind the end of the log: old messages come from disk, and a follower can spare that better.
  */
 public final class ReplicaHint {
     private final RaftGroup group;
+    private final ZoneReplicas replicas;
     private final long farBehindBytes;
+    private final long ownId;
 
-    public ReplicaHint(RaftGroup group, long farBehindBytes) {
+    ReplicaHint(RaftGroup group, ZoneReplicas replicas, long farBehindBytes) {
         this.group = group;
+        this.replicas = replicas;
         this.farBehindBytes = farBehindBytes;
+        ownId = BrokerIds.of(group.self());
     }
 
+    /** For a consumer whose zone is known. */
+    long suggestedBrokerId(String zone, TopicQueue queue, Pulled pulled) {
+        boolean isHere = zone.equals(replicas.zones().own());
+        if (!group.isLeader()) {
+            boolean stays = isHere && replicas.serves() && pulled.verdict() != Verdict.ASK_LEADER;
+            return stays ? ownId : RingIdentity.LEADER_ID;
+        }
+        List<RaftPeer> near = replicas.readyIn(zone);
+        // A reset ends where it was told: a follower would tell it once more.
+        if (!isHere && !near.isEmpty() && pulled.verdict() != Verdict.MOVED) {
+            return BrokerIds.of(near.get(Math.floorMod(queue.topic().hashCode() + queue.queueId(), near.size())));
+        }
+        // In an old route id 0 is the former leader. A client with a new route does not find this id, and takes the
+        // leader.
+        return replicas.isNewLeader() ? ownId : RingIdentity.LEADER_ID;
+    }
+
+    /** For any other. */
     long suggestedBrokerId(Found found) {
         boolean moreToCome = found.status() == Found.Status.FOUND || found.status() == Found.Status.NO_MATCH;
         if (!moreToCome) {
@@ -28,7 +52,7 @@ public final class ReplicaHint {
         if (behindBytes <= farBehindBytes) {
             return RingIdentity.LEADER_ID;
         }
-        return group.isLeader() ? nextFollowerId() : BrokerIds.of(group.self());
+        return group.isLeader() ? nextFollowerId() : ownId;
     }
 
     /** The voter after this one: leaders spread over the nodes send their readers to different ones. */

@@ -12,6 +12,7 @@ import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.RingRuntime;
 import io.ringmq.broker.metrics.Readiness;
 import io.ringmq.broker.metrics.ServiceMetrics;
+import io.ringmq.broker.pull.ZoneReplicas;
 import io.ringmq.broker.registration.Registration;
 import io.ringmq.broker.registration.ToldCandidacy;
 import io.ringmq.broker.state.ApplyListener;
@@ -72,7 +73,10 @@ public final class Ring implements AutoCloseable {
         Verification verification =
                 new Verification(identity.nodeId(), group.log(), applier::freeze, runtime.timer(), executor);
         parts.marks().onMark(verification::marked);
-        features = new RingFeatures(group, parts, settings, runtime, versions, registration, verification, admin);
+        ZoneReplicas zones = new ZoneReplicas(
+                group, settings.zones(), () -> readiness.obstacle(identity.ringName()) == null, runtime);
+        features =
+                new RingFeatures(group, parts, settings, runtime, versions, registration, verification, zones, admin);
         announcement = new Announcement(group, view, features.levels(), settings, runtime.timer());
         waiting = features.all().stream()
                 .filter(Feature.Arrivals.class::isInstance)

@@ -40,6 +40,7 @@ import io.ringmq.broker.offset.OffsetWire;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopLimits;
 import io.ringmq.broker.pull.PullFeature;
+import io.ringmq.broker.pull.ZoneReplicas;
 import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendMemory;
@@ -110,6 +111,7 @@ final class RingFeatures {
             TopicTable versions,
             RouteAnnouncement routes,
             Verification verification,
+            ZoneReplicas zones,
             @Nullable AdminAccess admin) {
         this.group = group;
         this.parts = parts;
@@ -152,7 +154,7 @@ final class RingFeatures {
         RowBudget rowBudget = new RowBudget(budgets(), parts.rows());
         SendFeature sends = makeSends(replies, rowBudget);
         steps = makeSteps(sends, rowBudget);
-        addMessaging(replies, sends);
+        addMessaging(replies, sends, zones);
         addTools(routes, verification, admin);
     }
 
@@ -244,7 +246,7 @@ final class RingFeatures {
                 new StepResults(identity.address(), traffic));
     }
 
-    private void addMessaging(ReplyFeature replies, SendFeature sends) {
+    private void addMessaging(ReplyFeature replies, SendFeature sends, ZoneReplicas zones) {
         String name = identity.ringName();
         PullFeature pulls = new PullFeature(
                 group,
@@ -257,6 +259,7 @@ final class RingFeatures {
                 filters,
                 traffic,
                 settings.pull(),
+                zones,
                 settings.polling(),
                 relay,
                 runtime);
@@ -315,7 +318,7 @@ final class RingFeatures {
                 relay,
                 relay.isBehindOneAddress() ? otherReplicas() : null,
                 runtime));
-        if (relay.isBehindOneAddress()) {
+        if (relay.isBehindOneAddress() || settings.zones().areKnown()) {
             // Pulls wait on followers, too.
             parts.shared().onReset(reset -> pulls.messagesArrived(reset.topic(), reset.queueId(), Long.MAX_VALUE));
         }

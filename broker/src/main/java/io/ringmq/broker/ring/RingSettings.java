@@ -2,6 +2,7 @@ package io.ringmq.broker.ring;
 
 import io.ringmq.broker.config.EffectiveSetting;
 import io.ringmq.broker.config.RetentionSettings;
+import io.ringmq.broker.config.Zones;
 import io.ringmq.broker.feature.RingIdentity;
 import io.ringmq.broker.feature.WaitingRequests;
 import io.ringmq.broker.offset.OffsetCommits;
@@ -17,6 +18,7 @@ import java.util.List;
  *
  * @param autoCreation what may be created on first use; the same on every member
  * @param delayLevels delays of the levels, for messages that this member takes as leader
+ * @param zones where this node and its consumers are
  * @param offsets when gathered consumer offsets are replicated
  * @param polling how many pulls may wait
  * @param transactions when producers are asked about transactions
@@ -29,6 +31,7 @@ public record RingSettings(
         DelayLevels delayLevels,
         SendLimits send,
         PullLimits pull,
+        Zones zones,
         OffsetCommits.Bounds offsets,
         WaitingRequests.Bounds polling,
         TransactionSettings transactions,

@@ -51,6 +51,7 @@ public final class Traffic {
     private final Counted storedBeyond;
     private final Counted readBeyond;
     private final Histogram sizes = new Histogram(1 << 10, 4 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20);
+    private final ZoneTraffic zones = new ZoneTraffic();
     private final Map<String, Map<Integer, Long>> pulled = new ConcurrentHashMap<>();
     private final Map<String, Counted> byTopic = new ConcurrentHashMap<>();
     private final Map<String, Counted> byGroup = new ConcurrentHashMap<>();
@@ -165,6 +166,10 @@ public final class Traffic {
     /** Where a group's last pulls from this replica ended, by queue id. */
     public Map<Integer, Long> pulledTo(String group, String topic) {
         return pulled.getOrDefault(groupKey(topic, group), Map.of());
+    }
+
+    public ZoneTraffic zones() {
+        return zones;
     }
 
     public List<Flow> inflows() {

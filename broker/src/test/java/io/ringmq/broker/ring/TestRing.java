@@ -3,6 +3,7 @@ package io.ringmq.broker.ring;
 import io.ringmq.broker.access.AccessControl;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.config.RetentionSettings;
+import io.ringmq.broker.config.Zones;
 import io.ringmq.broker.feature.Budgets;
 import io.ringmq.broker.feature.Capacity;
 import io.ringmq.broker.feature.Peers;
@@ -76,6 +77,7 @@ public final class TestRing implements AutoCloseable {
     public static final long SEGMENT_BYTES = 1 << 20;
     public static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 10_911);
 
+    private static final RingIdentity IDENTITY = new RingIdentity("DefaultCluster", "ring-0", "n0", ADDRESS);
     public static final AdminKey ADMIN_KEY = AdminKey.of("0123456789abcdef0123456789abcdef");
 
     public final ManualTimer timer;
@@ -155,7 +157,16 @@ public final class TestRing implements AutoCloseable {
                 new InetSocketAddress(ADDRESS.getAddress(), port),
                 "balancer:1");
         return new TestRing(
-                new AutoCreation(true, 8, true), DelayLevels.standard(), timer, new MemoryDisk(), null, identity);
+                settings(identity, new AutoCreation(true, 8, true), DelayLevels.standard()),
+                timer,
+                new MemoryDisk(),
+                null);
+    }
+
+    /** One that knows of zones. */
+    public static TestRing in(Zones zones) {
+        RingSettings settings = settings(IDENTITY, new AutoCreation(true, 8, true), DelayLevels.standard(), zones);
+        return new TestRing(settings, new ManualTimer(1_700_000_000_000L), new MemoryDisk(), null);
     }
 
     private TestRing(
@@ -164,26 +175,13 @@ public final class TestRing implements AutoCloseable {
             ManualTimer timer,
             MemoryDisk files,
             @Nullable AccessControl control) {
-        this(
-                autoCreation,
-                delayLevels,
-                timer,
-                files,
-                control,
-                new RingIdentity("DefaultCluster", "ring-0", "n0", ADDRESS));
+        this(settings(IDENTITY, autoCreation, delayLevels), timer, files, control);
     }
 
-    private TestRing(
-            AutoCreation autoCreation,
-            DelayLevels delayLevels,
-            ManualTimer timer,
-            MemoryDisk files,
-            @Nullable AccessControl control,
-            RingIdentity identity) {
+    private TestRing(RingSettings settings, ManualTimer timer, MemoryDisk files, @Nullable AccessControl control) {
         this.timer = timer;
         this.files = files;
 
-        RingSettings settings = settings(identity, autoCreation, delayLevels);
         UniqueMessageIds ids = new UniqueMessageIds(ADDRESS.getAddress(), 1, timer, new Random(1));
         RingRuntime runtime = new RingRuntime(
                 new SetClock(),
@@ -216,12 +214,18 @@ public final class TestRing implements AutoCloseable {
     }
 
     static RingSettings settings(RingIdentity identity, AutoCreation autoCreation, DelayLevels delayLevels) {
+        return settings(identity, autoCreation, delayLevels, Zones.NONE);
+    }
+
+    private static RingSettings settings(
+            RingIdentity identity, AutoCreation autoCreation, DelayLevels delayLevels, Zones zones) {
         return new RingSettings(
                 identity,
                 autoCreation,
                 delayLevels,
                 new SendLimits(MAX_BODY_BYTES, 1_000, MAX_DELAY_MS),
                 new PullLimits(64, 16 << 10, 64, 25_000, new PullLimits.Answer(32, 16 << 10), 1L << 30),
+                zones,
                 new OffsetCommits.Bounds(100, 4),
                 new WaitingRequests.Bounds(2, 4),
                 TransactionSettings.everyMs(30_000),

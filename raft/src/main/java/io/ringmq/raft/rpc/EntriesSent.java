@@ -19,10 +19,13 @@ final class EntriesSent {
     private static final int IN_FLIGHT_FROM_DISK = 2;
 
     private final EntrySupply entries;
+    private final Runnable answered;
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile long nextIndex;
 
-    EntriesSent(EntrySupply entries) {
+    /** @param answered runs when JRaft has heard of an answer */
+    EntriesSent(EntrySupply entries, Runnable answered) {
+        this.answered = answered;
         this.entries = entries;
     }
 
@@ -68,6 +71,7 @@ final class EntriesSent {
             } else {
                 callback.complete(result, failure);
             }
+            answered.run();
         }
 
         @Override

@@ -17,15 +17,23 @@ import java.util.regex.Pattern;
  *  2, 2  lowest and highest feature level
  *  8, 8  bytes of heap and of disk
  *  ..    settings: number (1 byte), for each 1 if it is binding, else 0, then key and value
+ *  ..    {@link Reading}, if anything follows: zone, then 1 byte: 1 if it is ready, plus 2 if it has readers
  * </pre>
  *
  * @param release empty if the node does not tell it
  * @param heapBytes one group's part of the node's heap; 0 if that is not told
  * @param diskBytes the same of its disk
  * @param settings those that are to be equal on all nodes
+ * @param reading what its replica of the group does for readers
  */
 public record Introduction(
-        String release, int minLevel, int maxLevel, long heapBytes, long diskBytes, List<Setting> settings) {
+        String release,
+        int minLevel,
+        int maxLevel,
+        long heapBytes,
+        long diskBytes,
+        List<Setting> settings,
+        Reading reading) {
 
     /** Of a node that tells nothing. */
     public static final Introduction NONE = new Introduction("", 1, 1, 0, 0, List.of());
@@ -48,6 +56,32 @@ public record Introduction(
         }
     }
 
+    /**
+     * What a replica does for the readers of its zone.
+     *
+     * @param zone empty if it has none
+     * @param ready whether its leader may send readers to it
+     * @param hasReaders whether some read from it, so that it wants to {@linkplain CommitNotices hear of commits at once}
+     */
+    public record Reading(String zone, boolean ready, boolean hasReaders) {
+        /** Of a replica that tells nothing. */
+        public static final Reading NONE = new Reading("", false, false);
+
+        private static final int READY = 1;
+        private static final int HAS_READERS = 2;
+
+        private void write(DataOutputStream out) throws IOException {
+            out.writeUTF(zone);
+            out.writeByte((ready ? READY : 0) | (hasReaders ? HAS_READERS : 0));
+        }
+
+        private static Reading read(DataInputStream in) throws IOException {
+            String zone = text(in);
+            int flags = in.readUnsignedByte();
+            return new Reading(zone, (flags & READY) != 0, (flags & HAS_READERS) != 0);
+        }
+    }
+
     /** A setting of this node, and the other value that a peer has. */
     public record Difference(Setting own, String theirs) {
         /** A sentence for operators. */
@@ -58,6 +92,16 @@ public record Introduction(
 
     public Introduction {
         settings = List.copyOf(settings);
+    }
+
+    /** Of a node that says nothing about readers. */
+    public Introduction(
+            String release, int minLevel, int maxLevel, long heapBytes, long diskBytes, List<Setting> settings) {
+        this(release, minLevel, maxLevel, heapBytes, diskBytes, settings, Reading.NONE);
+    }
+
+    public Introduction withReading(Reading other) {
+        return new Introduction(release, minLevel, maxLevel, heapBytes, diskBytes, settings, other);
     }
 
     public boolean tellsRelease() {
@@ -106,6 +150,9 @@ public record Introduction(
             out.writeUTF(setting.key);
             out.writeUTF(setting.value);
         }
+        if (!reading.equals(Reading.NONE)) {
+            reading.write(out);
+        }
     }
 
     static Introduction read(DataInputStream in) throws IOException {
@@ -119,7 +166,8 @@ public record Introduction(
             boolean binding = in.readBoolean();
             settings.add(new Setting(text(in), text(in), binding));
         }
-        return new Introduction(release, minLevel, maxLevel, heapBytes, diskBytes, settings);
+        Reading reading = in.available() > 0 ? Reading.read(in) : Reading.NONE;
+        return new Introduction(release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading);
     }
 
     /** These texts go into logs and terminals. */

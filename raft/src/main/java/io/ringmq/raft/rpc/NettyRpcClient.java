@@ -104,7 +104,10 @@ final class NettyRpcClient implements RpcClient {
         }
         TransportNodeOptions own = node;
         if (own != null && request instanceof AppendEntriesRequest append && PeerLink.isReplication(append)) {
-            EntriesSent.Callback entries = sent.computeIfAbsent(endpoint, peer -> new EntriesSent(own.entries()))
+            EntriesSent.Callback entries = sent.computeIfAbsent(
+                            endpoint,
+                            peer -> new EntriesSent(
+                                    own.entries(), () -> own.notices().acknowledged(peer)))
                     .with(append, callback);
             transport().link(endpoint).send(append, entries, timeoutMs);
             entries.sent();

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransportNodeOptions extends NodeOptions {
 
     private final RaftTransport transport;
+    private final CommitNotices notices = new CommitNotices(this::replicators);
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable EntrySupply entries;
 
@@ -18,6 +19,10 @@ public final class TransportNodeOptions extends NodeOptions {
 
     RaftTransport transport() {
         return transport;
+    }
+
+    public CommitNotices notices() {
+        return notices;
     }
 
     /** Sets where the entries come from that are sent to followers; to be done before the node is started. */

@@ -29,18 +29,20 @@ class EntriesSentTest {
     private long firstInMemory;
     private int completed;
 
-    private final EntriesSent sent = new EntriesSent(new EntrySupply() {
-        @Override
-        public boolean isAtHand(long index) {
-            return index >= firstInMemory;
-        }
+    private final EntriesSent sent = new EntriesSent(
+            new EntrySupply() {
+                @Override
+                public boolean isAtHand(long index) {
+                    return index >= firstInMemory;
+                }
 
-        @Override
-        public void readingAhead(long fromIndex, int requests, Runnable sending) {
-            reads.add(requests + " from " + fromIndex);
-            sending.run();
-        }
-    });
+                @Override
+                public void readingAhead(long fromIndex, int requests, Runnable sending) {
+                    reads.add(requests + " from " + fromIndex);
+                    sending.run();
+                }
+            },
+            () -> {});
 
     /** Sends one entry. */
     private EntriesSent.Callback send(long index) {

@@ -42,7 +42,12 @@ public final class AddressRange {
     /** Whether the range has this IP address. */
     public boolean contains(String address) {
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
-        if (bytes == null || bytes.length != network.length) {
+        return bytes != null && contains(bytes);
+    }
+
+    /** Whether the range has the IP address with these 4 or 16 bytes. */
+    public boolean contains(byte[] bytes) {
+        if (bytes.length != network.length) {
             return false;
         }
         int at = Arrays.mismatch(bytes, network);
@@ -50,6 +55,16 @@ public final class AddressRange {
         return at < 0
                 || at * Byte.SIZE + Integer.numberOfLeadingZeros((bytes[at] ^ network[at]) << toFirstByte)
                         >= prefixBits;
+    }
+
+    /** The more, the smaller the range. */
+    public int prefixBits() {
+        return prefixBits;
+    }
+
+    /** Whether both have the same addresses, however they are written. */
+    public boolean isSameAs(AddressRange other) {
+        return prefixBits == other.prefixBits && contains(other.network);
     }
 
     /** Whether the range has every address of its kind, as {@code 0.0.0.0/0} has. */

@@ -1,0 +1,117 @@
+package io.ringmq.broker.config;
+
+import io.ringmq.remoting.header.ZoneFields;
+import io.ringmq.server.access.AddressRange;
+import io.ringmq.server.settings.Key;
+import io.ringmq.server.settings.Settings;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Where this node and its clients are. A zone that is not known is the empty text.
+ *
+ * @param own the zone of this node
+ * @param networks the smallest first
+ */
+public record Zones(String own, List<Network> networks) {
+    /** Of a node that knows of no zones. */
+    public static final Zones NONE = new Zones("", List.of());
+
+    /** Each pull is compared with them. */
+    static final int MAX_NETWORKS = 256;
+
+    private static final String NO_ZONE = "none";
+
+    static final Key<List<Network>> NETWORKS = Key.plain(
+            "zoneNetworks",
+            NO_ZONE,
+            "up to " + MAX_NETWORKS + " of NETWORK=ZONE, separated by ',' or ';', or none",
+            "The zones of clients by their addresses, such as 10.0.0.0/20=a,10.0.16.0/20=b. The smallest network that has"
+                    + " an address counts. Consumers read from the replica in their zone.",
+            Zones::parseNetworks);
+
+    /** The clients of a block of addresses are in a zone. */
+    public record Network(AddressRange addresses, String zone) {
+        @Override
+        public String toString() {
+            return addresses + "=" + (zone.isEmpty() ? NO_ZONE : zone);
+        }
+    }
+
+    static Zones of(Settings values) {
+        return new Zones(MonitoringSettings.of(values).zone(), values.get(NETWORKS));
+    }
+
+    /** Whether this node has a zone or a table. */
+    public boolean areKnown() {
+        return !own.isEmpty() || !networks.isEmpty();
+    }
+
+    /** Whether this node has a zone that tables and clients can name. */
+    public boolean hasReadableZone() {
+        return ZoneFields.isName(own);
+    }
+
+    /** The zone of a client by the table. */
+    public String zoneOf(InetAddress client) {
+        byte[] address = client.getAddress();
+        for (Network network : networks) {
+            if (network.addresses.contains(address)) {
+                return network.zone;
+            }
+        }
+        return "";
+    }
+
+    private static String parseZone(String text) {
+        return text.equalsIgnoreCase(NO_ZONE) ? "" : ZoneFields.requireName(text);
+    }
+
+    /**
+     * Reads a value of {@code zoneNetworks}.
+     *
+     * @throws IllegalArgumentException with the entry that is wrong
+     */
+    public static List<Network> parseNetworks(String text) {
+        if (text.equalsIgnoreCase(NO_ZONE)) {
+            return List.of();
+        }
+        List<Network> networks = new ArrayList<>();
+        for (String entry : text.split("[,;]", -1)) {
+            if (!entry.isBlank()) {
+                add(networks, parseNetwork(entry.strip()));
+            }
+        }
+        if (networks.isEmpty()) {
+            throw new IllegalArgumentException("names no network; write none, or entries such as 10.0.0.0/20=a");
+        }
+        networks.sort(Comparator.<Network>comparingInt(network -> -network.addresses.prefixBits())
+                .thenComparing(Network::toString));
+        return List.copyOf(networks);
+    }
+
+    private static Network parseNetwork(String entry) {
+        String[] parts = entry.split("=", -1);
+        if (parts.length != 2 || parts[1].isBlank()) {
+            throw new IllegalArgumentException("'" + entry + "' is not NETWORK=ZONE, such as 10.0.0.0/20=a");
+        }
+        return new Network(AddressRange.parse(parts[0].strip()), parseZone(parts[1].strip()));
+    }
+
+    private static void add(List<Network> networks, Network added) {
+        for (Network known : networks) {
+            if (known.addresses.isSameAs(added.addresses)) {
+                if (!known.zone.equals(added.zone)) {
+                    throw new IllegalArgumentException(known + " and " + added + " put one network into two zones");
+                }
+                return;
+            }
+        }
+        if (networks.size() == MAX_NETWORKS) {
+            throw new IllegalArgumentException("has more than " + MAX_NETWORKS + " networks; write larger ones");
+        }
+        networks.add(added);
+    }
+}

@@ -1,0 +1,41 @@
+package io.ringmq.broker.traffic;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What a replica has handed to pulls since it started, by where the consumers are. Thread-safe. */
+public final class ZoneTraffic {
+    /** The zone of a consumer, seen from this node. */
+    public enum ClientZone {
+        SAME,
+        OTHER,
+        UNKNOWN
+    }
+
+    private final LongAdder[] messages = adders();
+    private final LongAdder[] bytes = adders();
+
+    private static LongAdder[] adders() {
+        LongAdder[] adders = new LongAdder[2 * ClientZone.values().length];
+        Arrays.setAll(adders, any -> new LongAdder());
+        return adders;
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    private static int place(ClientZone zone, boolean asLeader) {
+        return 2 * zone.ordinal() + (asLeader ? 1 : 0);
+    }
+
+    public void pulled(ClientZone zone, boolean asLeader, int count, int sizeBytes) {
+        messages[place(zone, asLeader)].add(count);
+        bytes[place(zone, asLeader)].add(sizeBytes);
+    }
+
+    public long messages(ClientZone zone, boolean asLeader) {
+        return messages[place(zone, asLeader)].sum();
+    }
+
+    public long bytes(ClientZone zone, boolean asLeader) {
+        return bytes[place(zone, asLeader)].sum();
+    }
+}

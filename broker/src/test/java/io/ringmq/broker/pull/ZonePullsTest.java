@@ -1,0 +1,215 @@
+package io.ringmq.broker.pull;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.config.Zones;
+import io.ringmq.broker.feature.BrokerIds;
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.RaftPeer;
+import io.ringmq.raft.SoloRaftGroup;
+import io.ringmq.raft.rpc.Introduction;
+import io.ringmq.raft.rpc.Introduction.Reading;
+import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
+import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.ZoneFields;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The node is in zone a, and the table puts the test's connection into zone b. */
+class ZonePullsTest {
+    private static final RaftPeer FIRST = new RaftPeer("10.0.0.2", 9911);
+    private static final RaftPeer SECOND = new RaftPeer("10.0.0.3", 9911);
+
+    private final TestRing ring = TestRing.in(new Zones("a", Zones.parseNetworks("127.0.0.0/8=b")));
+    private final SoloRaftGroup group = (SoloRaftGroup) ring.group();
+    private final long ownId = BrokerIds.of(group.self());
+
+    @BeforeEach
+    void fill() {
+        ring.createTopic("t", 1);
+        ring.send("t", "m", "");
+        pass(ZoneReplicas.LATELY_MS);
+    }
+
+    @AfterEach
+    void close() {
+        ring.close();
+    }
+
+    private void pass(long ms) {
+        for (long left = ms; left > 0; left -= ZoneReplicas.LOOK_EVERY_MS) {
+            ring.timer.advance(Math.min(left, ZoneReplicas.LOOK_EVERY_MS));
+        }
+    }
+
+    private void tells(RaftPeer peer, String zone, boolean ready) {
+        group.introductions.told.put(peer, Introduction.NONE.withReading(new Reading(zone, ready, false)));
+        pull("elsewhere", "t", 0, 0);
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+    }
+
+    private Reply pull(String zone, String topic, long offset, long holdMs) {
+        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.waitingPull(topic, offset, "*", holdMs));
+        return ring.handle(zone.isEmpty() ? pull : ZoneFields.from(zone, pull));
+    }
+
+    private static long suggested(Reply reply, int code) {
+        return PullMessageResponseHeader.parse(reply.answer(code)).suggestedBrokerId();
+    }
+
+    private long suggested(String zone) {
+        return suggested(pull(zone, "t", 0, 0), ResponseCode.SUCCESS);
+    }
+
+    private Reading told() {
+        return group.introductions.own().reading();
+    }
+
+    private void follow() {
+        group.stats().leaders().heard(group.term(), 1);
+        group.follow(FIRST);
+    }
+
+    @Test
+    void theLeaderSuggestsAFollowerWhileThatAsksForConsumers() {
+        tells(FIRST, "b", false);
+        assertEquals(0, suggested(""));
+        tells(FIRST, "b", true);
+        assertEquals(BrokerIds.of(FIRST), suggested(""));
+        assertEquals(BrokerIds.of(FIRST), suggested(pull("", "t", 1, 0), ResponseCode.PULL_NOT_FOUND));
+        group.introductions.told.clear();
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(0, suggested(""));
+    }
+
+    @Test
+    void whatAClientSaysCountsBeforeTheTable() {
+        tells(FIRST, "b", true);
+        tells(SECOND, "c", true);
+        assertEquals(BrokerIds.of(SECOND), suggested("c"));
+        assertEquals(0, suggested("no replica is here"));
+        tells(SECOND, "a", true);
+        assertEquals(0, suggested("a"));
+    }
+
+    @Test
+    void twoFollowersOfAZoneShareItsQueues() {
+        ring.createTopic("u", 1);
+        tells(FIRST, "b", true);
+        tells(SECOND, "b", true);
+        assertEquals(
+                Set.of(BrokerIds.of(FIRST), BrokerIds.of(SECOND)),
+                Stream.of("t", "u")
+                        .map(topic ->
+                                suggested(pull("", topic, topic.equals("t") ? 1 : 0, 0), ResponseCode.PULL_NOT_FOUND))
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void withoutAZoneNothingChanges() {
+        try (TestRing plain = TestRing.in(new Zones("a", Zones.parseNetworks("none")))) {
+            plain.createTopic("t", 1);
+            Reply reply = plain.pull(TestRing.pullHeader("t", 0, "*"));
+            assertEquals(0, suggested(reply, ResponseCode.PULL_NOT_FOUND));
+            assertFalse(ZoneFields.isSuggestedByZone(reply.answer(ResponseCode.PULL_NOT_FOUND)));
+        }
+    }
+
+    @Test
+    void aNewLeaderDoesNotSendItsConsumersToTheFormerOne() {
+        ring.ring().feature(PullFeature.class).leaderStarted();
+        assertEquals(ownId, suggested("a"));
+        pass(ZoneReplicas.LATELY_MS);
+        assertEquals(0, suggested("a"));
+    }
+
+    @Test
+    void aFollowerKeepsTheConsumersOfItsZoneOnly() {
+        follow();
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(new Reading("a", true, false), told());
+        assertEquals(ownId, suggested("a"));
+        assertEquals(0, suggested("b"));
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(new Reading("a", true, true), told());
+        pass(ZoneReplicas.LATELY_MS);
+        assertEquals(new Reading("a", true, false), told());
+    }
+
+    @Test
+    void aFollowerWithoutLeaderWaitsForAnElectionAndThenGivesUpThoseThatWait() {
+        ring.stepDown();
+        Reply waiting = pull("a", "t", 1, 15_000);
+        pass(ZoneReplicas.GRACE_MS);
+        waiting.assertPending();
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(0, suggested(waiting, ResponseCode.PULL_NOT_FOUND));
+        assertFalse(told().ready());
+
+        Reply beyond = pull("a", "t", 7, 15_000);
+        beyond.assertPending();
+        pass(Pulls.PARTING_HOLD_MS);
+        assertEquals(
+                7,
+                PullMessageResponseHeader.parse(beyond.answer(ResponseCode.PULL_NOT_FOUND))
+                        .nextBeginOffset());
+        Reply unknown = pull("a", "made-meanwhile", 3, 15_000);
+        pass(Pulls.PARTING_HOLD_MS);
+        assertEquals(0, suggested(unknown, ResponseCode.PULL_NOT_FOUND));
+    }
+
+    @Test
+    void aFollowerThatLagsGivesItsConsumersUp() {
+        group.stats().leaders().heard(group.term(), group.log().storedIndex() + 1);
+        group.follow(FIRST);
+        pass(ZoneReplicas.GRACE_MS + ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(0, suggested("a"));
+    }
+
+    @Test
+    void aFollowerThatLeavesGivesUpAtOnceAndReturnsSlowly() {
+        follow();
+        Reply waiting = pull("a", "t", 1, 15_000);
+        group.candidacy().withhold("maintenance").join();
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(0, suggested(waiting, ResponseCode.PULL_NOT_FOUND));
+        group.candidacy().resume("maintenance");
+        pass(ZoneReplicas.RECOVERY_MS - ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(0, suggested("a"));
+        assertFalse(told().ready());
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(ownId, suggested("a"));
+        assertTrue(told().ready());
+    }
+
+    @Test
+    void aFollowerThatIsCurrentCorrectsAnOffsetBeyondTheEnd() {
+        follow();
+        assertEquals(ownId, suggested(pull("a", "t", 7, 15_000), ResponseCode.PULL_OFFSET_MOVED));
+    }
+
+    @Test
+    void aResetIsToldOnlyByAReplicaThatIsCurrent() {
+        tells(FIRST, "b", true);
+        ring.handle(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, new ResetOffsetHeader("cg", "t", 0, 0L, 0, true))
+                .answer(ResponseCode.SUCCESS);
+        assertEquals(0, suggested(pull("b", "t", 1, 0), ResponseCode.PULL_OFFSET_MOVED));
+        ring.stepDown();
+        Command fromAnother =
+                ZoneFields.from("a", Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 1, "*")));
+        ring.handle(fromAnother, new FakeConnection(50_002)).answer(ResponseCode.PULL_NOT_FOUND);
+        follow();
+        ring.handle(fromAnother, new FakeConnection(50_002)).answer(ResponseCode.PULL_OFFSET_MOVED);
+    }
+}
