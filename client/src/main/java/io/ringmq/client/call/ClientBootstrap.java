@@ -6,6 +6,7 @@ import io.ringmq.client.intercept.Interceptors;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.client.internal.Internal;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.transport.ClientOptions;
@@ -27,6 +28,7 @@ public final class ClientBootstrap {
     private List<String> nameservers = List.of();
     private final List<Interceptor> interceptors = new ArrayList<>();
     private @Nullable String group;
+    private @Nullable String zone;
     private @Nullable ClientTls tls;
     private UnaryOperator<Command> signer = UnaryOperator.identity();
 
@@ -88,6 +90,20 @@ public final class ClientBootstrap {
     /** The group's name for a client that only sends: the protocol demands one, but brokers keep nothing for it. */
     public String producerGroup() {
         return group == null ? GroupNames.DEFAULT_PRODUCER : group;
+    }
+
+    /**
+     * The zone of the client.
+     *
+     * @throws IllegalArgumentException if no zone can have this name
+     */
+    public void zone(String name) {
+        zone = ZoneFields.requireName(Arguments.given("zone", name));
+    }
+
+    /** The way of a client's pulls. */
+    public ZonePulls pulls(ClientNetwork network) {
+        return new ZonePulls(network.calls(), zone);
     }
 
     /** Adds an interceptor behind the others. */

@@ -3,6 +3,7 @@ package io.ringmq.client.consumer;
 import io.ringmq.client.call.CallLimits;
 import io.ringmq.client.call.LeaderCalls;
 import io.ringmq.client.call.Target;
+import io.ringmq.client.call.ZonePulls;
 import io.ringmq.client.consumer.ConsumerContext.Options;
 import io.ringmq.client.producer.RetryTopicSender;
 import io.ringmq.client.route.ClientException;
@@ -54,11 +55,13 @@ final class GroupRequests {
 
     private final Options options;
     private final LeaderCalls calls;
+    private final ZonePulls pulls;
     private final OffsetRequests offsetRequests;
 
-    GroupRequests(Options options, LeaderCalls calls) {
+    GroupRequests(Options options, LeaderCalls calls, ZonePulls pulls) {
         this.options = options;
         this.calls = calls;
+        this.pulls = pulls;
         this.offsetRequests = new OffsetRequests(calls);
     }
 
@@ -148,8 +151,7 @@ final class GroupRequests {
                 subscription.typeOfPull(),
                 (int) Math.min(MAX_PULLED_BYTES, maxBytes));
         Command request = Command.request(RequestCode.PULL_MESSAGE, header).withEncoding(HeaderEncoding.BINARY);
-        Target target = new Target(queue.brokerName(), request);
-        return calls.call(PULL_LIMITS, queue.topic(), target);
+        return pulls.pull(PULL_LIMITS, queue, request);
     }
 
     /** Asks the ring that stores a message to deliver it again later. */

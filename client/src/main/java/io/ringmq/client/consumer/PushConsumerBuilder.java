@@ -73,6 +73,17 @@ public final class PushConsumerBuilder {
         return this;
     }
 
+    /**
+     * The zone that this client runs in, as the setting {@code zone} of brokers names it. It then reads from the replica in that
+     * zone. Unless set, brokers look its address up in their {@code zoneNetworks}.
+     *
+     * @throws IllegalArgumentException if no zone can have this name
+     */
+    public PushConsumerBuilder zone(String name) {
+        client.zone(name);
+        return this;
+    }
+
     /** Signs every request as this user; none is signed unless set. */
     public PushConsumerBuilder credentials(Credentials user) {
         Arguments.given("credentials", user);
@@ -271,7 +282,7 @@ public final class PushConsumerBuilder {
     private ConsumerContext context(
             Options options, ClientNetwork network, BatchListener handler, Clock clock, long startedMs) {
         String group = options.group();
-        GroupRequests requests = new GroupRequests(options, network.calls());
+        GroupRequests requests = new GroupRequests(options, network.calls(), client.pulls(network));
         return new ConsumerContext(
                 options,
                 requests,

@@ -2,6 +2,7 @@ package io.ringmq.client.reader;
 
 import io.ringmq.client.call.Answers;
 import io.ringmq.client.call.ClientNetwork;
+import io.ringmq.client.call.ZonePulls;
 import io.ringmq.client.consumer.ReceivedMessage;
 import io.ringmq.client.consumer.Subscription;
 import io.ringmq.client.internal.Failures;
@@ -273,7 +274,7 @@ final class ReadAhead {
                 unavailable(cursor, answer == null ? String.valueOf(Failures.cause(failure)) : answer.remark());
             }
             repeatLater(cursor, pull, pull.held() ? AFTER_NOTHING_MS : AFTER_FAILURE_MS);
-        } else if (ReaderRequests.PULLED.contains(answer.code())) {
+        } else if (ZonePulls.PULLED.contains(answer.code())) {
             accept(cursor, pull, answer, reservedBytes > 0);
         } else {
             String what = "read " + ReaderRequests.name(cursor.queue());

@@ -68,6 +68,17 @@ public final class ReaderBuilder {
         return this;
     }
 
+    /**
+     * The zone that this client runs in, as the setting {@code zone} of brokers names it. It then reads from the replica in that
+     * zone. Unless set, brokers look its address up in their {@code zoneNetworks}.
+     *
+     * @throws IllegalArgumentException if no zone can have this name
+     */
+    public ReaderBuilder zone(String name) {
+        client.zone(name);
+        return this;
+    }
+
     /** Signs every request as this user; none is signed unless set. */
     public ReaderBuilder credentials(Credentials user) {
         Arguments.given("credentials", user);
@@ -184,7 +195,8 @@ public final class ReaderBuilder {
                 .map(subscription -> new Source(subscription, chosen.getOrDefault(subscription.topic(), Set.of())))
                 .toList();
         ClientNetwork network = client.networkOfAnyGroup("reader", HandlerTable.EMPTY);
-        ReaderRequests requests = new ReaderRequests(network.calls(), client.groupIfGiven(), timeout.toMillis());
+        ReaderRequests requests =
+                new ReaderRequests(network.calls(), client.pulls(network), client.groupIfGiven(), timeout.toMillis());
         ReadAhead readAhead = new ReadAhead(requests, network, buffer);
         Sources sources = new Sources(topics, requests, readAhead, clock);
         Reader reader = new Reader(network, requests, readAhead, sources, client.interceptors());

@@ -5,6 +5,7 @@ import io.ringmq.client.call.AnyRing;
 import io.ringmq.client.call.CallLimits;
 import io.ringmq.client.call.LeaderCalls;
 import io.ringmq.client.call.Target;
+import io.ringmq.client.call.ZonePulls;
 import io.ringmq.client.consumer.Start;
 import io.ringmq.client.consumer.Subscription;
 import io.ringmq.client.route.TopicRouting;
@@ -25,7 +26,6 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -33,13 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests of a reader. Only {@link #commit} changes anything on a ring. Thread-safe. */
 final class ReaderRequests {
-    /** Answers to a pull that tell where to go on. */
-    static final Set<Integer> PULLED = Set.of(
-            ResponseCode.SUCCESS,
-            ResponseCode.PULL_NOT_FOUND,
-            ResponseCode.PULL_RETRY_IMMEDIATELY,
-            ResponseCode.PULL_OFFSET_MOVED);
-
     private static final int HOLD_MS = 15_000;
     private static final int ANSWER_MS = 5_000;
     private static final int LONGEST_ATTEMPT_MS = 2_000;
@@ -50,6 +43,7 @@ final class ReaderRequests {
             new CallLimits(HOLD_MS + ANSWER_MS, HOLD_MS + ANSWER_MS, Answers.TRANSIENT, 1);
 
     private final LeaderCalls calls;
+    private final ZonePulls pulls;
     private final @Nullable String group;
     private final CallLimits limits;
     private final Map<MessageQueue, Long> known = new ConcurrentHashMap<>();
@@ -62,8 +56,9 @@ final class ReaderRequests {
     record Pull(MessageQueue queue, long offset, boolean held) {}
 
     /** @param timeoutMs of every request but a pull */
-    ReaderRequests(LeaderCalls calls, @Nullable String group, long timeoutMs) {
+    ReaderRequests(LeaderCalls calls, ZonePulls pulls, @Nullable String group, long timeoutMs) {
         this.calls = calls;
+        this.pulls = pulls;
         this.group = group;
         limits = new CallLimits(timeoutMs, Math.min(timeoutMs, LONGEST_ATTEMPT_MS), Answers.TRANSIENT).untilTimeout();
     }
@@ -77,7 +72,7 @@ final class ReaderRequests {
         String topic = subscription.topic();
         AnyRing probe = new AnyRing(queue -> request(new Pull(queue, 0, false), subscription, 1, 1));
         return calls.call(limits, anew -> calls.route(topic, anew), probe).thenCompose(answer -> {
-            if (!PULLED.contains(answer.code())) {
+            if (!ZonePulls.PULLED.contains(answer.code())) {
                 throw Answers.refusal("read topic " + topic, probe.ring(), answer);
             }
             return route(topic, false);
@@ -145,8 +140,8 @@ final class ReaderRequests {
 
     /** Reads messages; a broker sends one even if it is larger than {@code maxBytes}. */
     CompletableFuture<Command> pull(Pull pull, Subscription subscription, int maxMessages, int maxBytes) {
-        Target target = new Target(pull.queue().brokerName(), request(pull, subscription, maxMessages, maxBytes));
-        return calls.call(pull.held() ? HELD : AT_ONCE, subscription.topic(), target);
+        return pulls.pull(
+                pull.held() ? HELD : AT_ONCE, pull.queue(), request(pull, subscription, maxMessages, maxBytes));
     }
 
     /** A queue in words. */

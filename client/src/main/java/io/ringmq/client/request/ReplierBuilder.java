@@ -55,6 +55,17 @@ public final class ReplierBuilder {
         return this;
     }
 
+    /**
+     * The zone that this client runs in, as the setting {@code zone} of brokers names it. It then reads from the replica in that
+     * zone. Unless set, brokers look its address up in their {@code zoneNetworks}.
+     *
+     * @throws IllegalArgumentException if no zone can have this name
+     */
+    public ReplierBuilder zone(String name) {
+        consumer.zone(name);
+        return this;
+    }
+
     /** Signs every request as this user; none is signed unless set. */
     public ReplierBuilder credentials(Credentials user) {
         Arguments.given("credentials", user);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a topic can be written and read. Immutable.
@@ -21,14 +22,28 @@ import java.util.function.ToIntFunction;
  * @param writable queues that take messages, by broker name and queue id
  * @param readable queues that hold messages, in the same order
  * @param replicas addresses by broker name, the leader's first
+ * @param replicasById the same by their broker ids
  */
 @Internal
 public record TopicRouting(
-        String topic, List<MessageQueue> writable, List<MessageQueue> readable, Map<String, List<String>> replicas) {
+        String topic,
+        List<MessageQueue> writable,
+        List<MessageQueue> readable,
+        Map<String, List<String>> replicas,
+        Map<String, Map<Long, String>> replicasById) {
 
     public TopicRouting {
         writable = List.copyOf(writable);
         readable = List.copyOf(readable);
+    }
+
+    /** Without broker ids. */
+    public TopicRouting(
+            String topic,
+            List<MessageQueue> writable,
+            List<MessageQueue> readable,
+            Map<String, List<String>> replicas) {
+        this(topic, writable, readable, replicas, Map.of());
     }
 
     /**
@@ -37,9 +52,11 @@ public record TopicRouting(
      */
     public static TopicRouting of(String topic, TopicRoute route) {
         Map<String, List<String>> replicas = new LinkedHashMap<>();
+        Map<String, Map<Long, String>> byId = new LinkedHashMap<>();
         for (BrokerData broker : route.brokerDatas()) {
             if (!broker.brokerAddrs().isEmpty() && !BrokerNames.isStandby(broker.brokerName())) {
                 replicas.put(broker.brokerName(), List.copyOf(new TreeMap<>(broker.brokerAddrs()).values()));
+                byId.put(broker.brokerName(), broker.brokerAddrs());
             }
         }
         List<QueueData> queues = route.queueDatas().stream()
@@ -50,7 +67,8 @@ public record TopicRouting(
                 topic,
                 queues(topic, queues, data -> Permissions.isWritable(data.perm()) ? data.writeQueueNums() : 0),
                 queues(topic, queues, data -> Permissions.isReadable(data.perm()) ? data.readQueueNums() : 0),
-                replicas);
+                replicas,
+                byId);
     }
 
     /** The routing of a topic that the brokers will make from this one, a template, with fewer queues to write. */
@@ -65,6 +83,11 @@ public record TopicRouting(
     /** Addresses of one broker name, the leader's first; empty if the route does not have it. */
     public List<String> replicasOf(String brokerName) {
         return replicas.getOrDefault(brokerName, List.of());
+    }
+
+    /** The address of a broker id; null if the route does not have it. */
+    public @Nullable String replica(String brokerName, long brokerId) {
+        return replicasById.getOrDefault(brokerName, Map.of()).get(brokerId);
     }
 
     private static List<MessageQueue> queues(String topic, List<QueueData> brokers, ToIntFunction<QueueData> count) {

@@ -14,6 +14,7 @@ import io.ringmq.client.consumer.ReceivedMessage;
 import io.ringmq.client.reader.Reader;
 import io.ringmq.client.reader.ReaderBuilder;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.ZoneFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,6 +106,12 @@ public final class ConsumeCommand implements Callable<Integer> {
     private @Nullable String group;
 
     @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description = "read from the replicas in this zone (default: by the brokers' zoneNetworks)")
+    private @Nullable String zone;
+
+    @Option(
             names = {"-v", "--verbose"},
             description = "print time, queue, offset, id, tag, keys and properties, too")
     private boolean verbose;
@@ -131,6 +138,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (group != null) {
             builder.group(group);
         }
+        if (zone != null) {
+            builder.zone(zone);
+        }
         try (Reader reader = builder.timeout(cluster.timeout()).open()) {
             Map<MessageQueue, Long> ends = chosen(reader);
             start.seek(reader, ends);
@@ -142,6 +152,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private void checkOptions(From start) {
+        if (zone != null && !ZoneFields.isName(zone)) {
+            throw CommandException.usage("--zone takes the name of a zone, as the setting zone of a broker has it");
+        }
         if (count != null && count < 1) {
             throw CommandException.usage("--count is at least 1");
         }

@@ -1,0 +1,113 @@
+package io.ringmq.client.call;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ringmq.client.fake.FakeNameserver;
+import io.ringmq.client.fake.FakeNode;
+import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.ZoneFields;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.HandlerTable;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ZonePullsTest {
+    private static final CallLimits LIMITS = new CallLimits(20_000, 20_000, LeaderCalls.UNAVAILABLE);
+
+    private final FakeNameserver nameserver = new FakeNameserver();
+    private final FakeNode leader = new FakeNode();
+    private final FakeNode follower = new FakeNode();
+    private final AtomicLong nowMs = new AtomicLong();
+    private final ClientNetwork network =
+            new ClientNetwork("test", List.of(nameserver.address()), HandlerTable.EMPTY, nowMs::get, () -> 1);
+    private final ZonePulls pulls = new ZonePulls(network.calls(), "b");
+
+    @BeforeEach
+    void route() {
+        nameserver.route("T", "r0", 1, leader.address(), follower.address());
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 1, true);
+        answers(follower, ResponseCode.PULL_NOT_FOUND, 1, true);
+    }
+
+    @AfterEach
+    void stop() {
+        network.close();
+        leader.close();
+        follower.close();
+        nameserver.close();
+    }
+
+    private void answers(FakeNode node, int code, long suggested, boolean byZone) {
+        String name = node.equals(leader) ? "L" : "F";
+        node.on(RequestCode.PULL_MESSAGE, (request, responder) -> {
+            Command answer = request.reply(code, name).withHeader(new PullMessageResponseHeader(suggested, 0, 0, 0));
+            responder.reply(byZone ? ZoneFields.suggestedByZone(answer) : answer);
+        });
+    }
+
+    /** Who answers so many pulls. */
+    private String pull(int count) {
+        StringBuilder names = new StringBuilder();
+        for (int i = 0; i < count; i++) {
+            Command request = Command.request(RequestCode.PULL_MESSAGE, Map.of());
+            names.append(pulls.pull(LIMITS, new MessageQueue("T", "r0", 0), request)
+                    .join()
+                    .remark());
+        }
+        return names.toString();
+    }
+
+    @Test
+    void followsWhatIsSuggestedForItsZone() {
+        assertEquals("LFF", pull(3));
+        assertEquals(
+                "b",
+                ZoneFields.clientZone(
+                        follower.requests(RequestCode.PULL_MESSAGE).get(0)));
+        answers(follower, ResponseCode.PULL_NOT_FOUND, 0, true);
+        assertEquals("FL", pull(2));
+    }
+
+    @Test
+    void staysWithTheLeaderAfterOtherSuggestionsAndUnknownIds() {
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 1, false);
+        assertEquals("LL", pull(2));
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 4711, true);
+        assertEquals("LL", pull(2));
+    }
+
+    @Test
+    void leavesAReplicaAloneThatHasFailed() {
+        answers(follower, ResponseCode.SYSTEM_BUSY, 1, true);
+        assertEquals("LLL", pull(3));
+        assertEquals(1, follower.requests(RequestCode.PULL_MESSAGE).size());
+        answers(follower, ResponseCode.PULL_NOT_FOUND, 1, true);
+        nowMs.addAndGet(ZonePulls.AVOIDED_MS);
+        assertEquals("F", pull(1));
+        follower.close();
+        assertEquals("LL", pull(2));
+    }
+
+    @Test
+    void theLeaderHasTheLastWordOnARefusal() {
+        answers(follower, ResponseCode.TOPIC_NOT_EXIST, 1, false);
+        assertEquals("LL", pull(2));
+    }
+
+    @Test
+    void refusesWhatIsNoZone() {
+        for (String zone : List.of("", " a", "a\n", "z".repeat(256))) {
+            assertThrows(IllegalArgumentException.class, () -> new ClientBootstrap().zone(zone));
+        }
+    }
+}
