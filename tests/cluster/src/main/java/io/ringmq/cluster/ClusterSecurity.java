@@ -7,12 +7,10 @@ import io.ringmq.admin.member.Patience;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.AccessBodies.EntryBody;
 import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.tls.TlsFiles;
 import io.ringmq.remoting.transport.ClientTls;
 import io.ringmq.server.admin.AdminKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +35,6 @@ public record ClusterSecurity(ClusterSpec spec) {
     static final String ACCESS_CONTROL = "accessControl";
     private static final String SUPER_USER_FILE = "superUserFile";
     private static final int SECRET_BYTES = 16;
-    private static final String DAYS = "825";
-    private static final String NEW_KEY =
-            "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -nodes";
 
     /** Whether the cluster speaks TLS with certificates of its own making. */
     public boolean hasTls() {
@@ -58,16 +52,16 @@ public record ClusterSecurity(ClusterSpec spec) {
 
     /** The certificate that clients trust. */
     public Path authority() {
-        return tlsDir().resolve("authority.pem");
+        return certificates().authority();
     }
 
     /** The certificate of all nodes and the nameserver. */
     public Path certificate() {
-        return tlsDir().resolve("node.pem");
+        return certificates().certificate();
     }
 
-    private Path tlsDir() {
-        return spec.dir().resolve("tls");
+    private Certificates certificates() {
+        return new Certificates(spec.dir().resolve("tls"));
     }
 
     /** The super user "admin", as mqadmin's tools.yml. */
@@ -82,18 +76,12 @@ public record ClusterSecurity(ClusterSpec spec) {
 
     /** Options of the JVM with which a stock client speaks TLS and verifies the authority. */
     public List<String> stockOptions() {
-        return hasTls()
-                ? List.of(
-                        "-Dtls.enable=true",
-                        "-Dtls.test.mode.enable=false",
-                        "-Dtls.client.authServer=true",
-                        "-Dtls.client.trustCertPath=" + authority())
-                : List.of();
+        return hasTls() ? certificates().stockOptions() : List.of();
     }
 
     /** How our own clients speak TLS with the cluster; null for plain text. */
     public @Nullable ClientTls clientTls() {
-        return hasTls() ? new ClientTls(TlsFiles.read(null, null, authority()), true) : null;
+        return hasTls() ? certificates().clientTls() : null;
     }
 
     /** The secret that nodes and operators share. */
@@ -121,7 +109,7 @@ public record ClusterSecurity(ClusterSpec spec) {
         if (hasTls()) {
             keys.put(TLS_MODE, spec.brokerKeys().get(TLS_MODE));
             keys.put("tlsCertificate", certificate().toString());
-            keys.put("tlsKey", tlsDir().resolve("node.key").toString());
+            keys.put("tlsKey", certificates().key().toString());
             keys.put("tlsTrusted", authority().toString());
         }
         if (hasUsers()) {
@@ -147,9 +135,7 @@ public record ClusterSecurity(ClusterSpec spec) {
     /** Makes the files that are not there yet, and has the nameserver protected as the brokers are. */
     void prepare() throws IOException {
         if (hasTls() && Files.notExists(certificate())) {
-            Files.createDirectories(tlsDir());
-            openssl("req -x509 " + NEW_KEY
-                    + " -keyout authority.key -out authority.pem -subj /CN=RingMQ-local-authority -days " + DAYS);
+            certificates().makeAuthority();
             renewCertificate();
         }
         if (hasUsers()) {
@@ -167,37 +153,15 @@ public record ClusterSecurity(ClusterSpec spec) {
 
     /** Writes a new key and a new certificate of the same authority over those of the nodes. */
     public void renewCertificate() throws IOException {
-        String addresses = Stream.concat(
-                        Stream.of(spec.placement().namesrvHost()),
-                        IntStream.range(0, ClusterSpec.NODES).mapToObj(spec.placement()::hostOf))
-                .distinct()
-                .map(host -> ",IP:" + host)
-                .collect(Collectors.joining());
-        Files.writeString(tlsDir().resolve("node.ext"), "subjectAltName=DNS:localhost" + addresses + "\n");
-        openssl("req -new " + NEW_KEY + " -keyout node.key -out node.csr -subj /CN=localhost");
-        openssl(
-                "x509 -req -in node.csr -CA authority.pem -CAkey authority.key -CAcreateserial -extfile node.ext -out node.pem -days "
-                        + DAYS);
+        certificates()
+                .issue(Stream.concat(
+                                Stream.of(spec.placement().namesrvHost()),
+                                IntStream.range(0, ClusterSpec.NODES).mapToObj(spec.placement()::hostOf))
+                        .toList());
     }
 
-    private void openssl(String arguments) throws IOException {
-        Process process;
-        try {
-            process = new ProcessBuilder(("openssl " + arguments).split(" "))
-                    .directory(tlsDir().toFile())
-                    .redirectErrorStream(true)
-                    .start();
-        } catch (IOException e) {
-            throw new IllegalStateException("certificates are made with openssl; install it: " + e.getMessage(), e);
-        }
-        process.getOutputStream().close();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IllegalStateException("openssl " + arguments + " failed: " + printed);
-        }
-    }
-
-    private static void makeUserFile(Path file, String name) throws IOException {
+    /** Writes a user with a random secret as mqadmin's tools.yml, unless the file exists. */
+    public static void makeUserFile(Path file, String name) throws IOException {
         if (Files.notExists(file)) {
             byte[] secret = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(secret);

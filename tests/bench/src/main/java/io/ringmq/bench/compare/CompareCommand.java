@@ -133,6 +133,7 @@ public final class CompareCommand implements Callable<Integer> {
         LoadClientKind ofB = clientB == null ? LoadClientKind.of(b, a) : clientB;
         Recorder recorder = options.record();
         requireOneCluster();
+        options.requireSecurable(a, b);
         try (Contestant one = shared() ? options.startShared(ofA) : options.start(a, ofA);
                 Contestant other = startB(one, ofB)) {
             recorder.accept(one.facts(recorder.run(), options.flush()));

@@ -41,6 +41,12 @@ final class MeasureOptions {
     private FlushMode flush = FlushMode.ASYNC;
 
     @Option(
+            names = "--secure",
+            description =
+                    "TLS and access control on every system, and clients as a normal user; for ringmq, rocketmq-controller and kafka")
+    private boolean secure;
+
+    @Option(
             names = "--warmup-seconds",
             defaultValue = "5",
             description =
@@ -80,6 +86,13 @@ final class MeasureOptions {
         return flush;
     }
 
+    /** Fails before anything is started if one of the systems cannot be secured as asked. */
+    void requireSecurable(SystemKind... kinds) {
+        if (secure) {
+            List.of(kinds).forEach(SystemKind::requireSecurable);
+        }
+    }
+
     /** Starts a system; its processes end with this JVM at the latest. */
     Contestant start(SystemKind kind, LoadClientKind client) {
         return start(kind, client, flush);
@@ -95,7 +108,7 @@ final class MeasureOptions {
             return startBuild(client, ownFlush, null, Map.of());
         }
         System.out.println("starting " + kind.label() + ", flush " + ownFlush.word());
-        return contestant(kind.start(dir.toAbsolutePath(), ownFlush, await), kind, client);
+        return contestant(kind.start(dir.toAbsolutePath(), ownFlush, secure, await), kind, client);
     }
 
     /** Starts RingMQ with more keys, as another checkout has built it, or this one if that is null. */
@@ -105,7 +118,7 @@ final class MeasureOptions {
                 .resolve("ringmq-" + ownFlush.word() + "-" + await.clock().millis());
         System.out.println("starting ringmq of " + build.home() + ", flush " + ownFlush.word()
                 + (keys.isEmpty() ? "" : ", " + keys));
-        ClusterSpec spec = RingSystem.spec(own, ownFlush).withBrokerKeys(keys);
+        ClusterSpec spec = RingSystem.spec(own, ownFlush, secure).withBrokerKeys(keys);
         RingSystem system = RingSystem.start(client == LoadClientKind.GRPC ? spec.withGrpc() : spec, build, await);
         return contestant(system, SystemKind.RINGMQ, client);
     }
@@ -114,7 +127,7 @@ final class MeasureOptions {
     Contestant startRing(LoadClientKind client, UnaryOperator<ClusterSpec> shape) {
         Path own = dir.toAbsolutePath()
                 .resolve("ringmq-" + flush() + "-" + await.clock().millis());
-        RingSystem system = RingSystem.start(shape.apply(RingSystem.spec(own, flush)), await);
+        RingSystem system = RingSystem.start(shape.apply(RingSystem.spec(own, flush, secure)), await);
         return contestant(system, SystemKind.RINGMQ, client);
     }
 

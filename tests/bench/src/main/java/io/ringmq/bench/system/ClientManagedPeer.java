@@ -7,6 +7,7 @@ import io.ringmq.cluster.process.EventProcess;
 import io.ringmq.cluster.process.JavaCommand;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Queue;
@@ -56,12 +57,26 @@ abstract class ClientManagedPeer implements Peer {
         return node.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(node));
     }
 
+    /** What the admin process needs beside the address to be let in. */
+    List<String> adminArguments() {
+        return List.of();
+    }
+
+    /** Repeats a request until its answer is true. */
+    void awaitAnswer(String what, String request) {
+        await.until(
+                what + " (see " + log + ")",
+                PeerSystem.LEADER_TIMEOUT,
+                () -> ask(request).equals("true"));
+    }
+
     private String ask(String request) {
         if (admin == null) {
             String client = kind().label();
             String classPath = distribution.load("tests/bench/client-" + client);
-            admin = EventProcess.start(
-                    JavaCommand.of(JVM_OPTIONS, classPath, MAIN, List.of(client, address())), log, answers::add);
+            List<String> arguments = new ArrayList<>(List.of(client, address()));
+            arguments.addAll(adminArguments());
+            admin = EventProcess.start(JavaCommand.of(JVM_OPTIONS, classPath, MAIN, arguments), log, answers::add);
         }
         admin.tell(request);
         admin.until("an answer to: " + request, ANSWER_TIMEOUT, await, () -> !answers.isEmpty());

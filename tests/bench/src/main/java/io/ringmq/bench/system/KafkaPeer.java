@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Apache Kafka in KRaft mode, three combined nodes. */
 final class KafkaPeer extends ClientManagedPeer {
@@ -24,10 +25,12 @@ final class KafkaPeer extends ClientManagedPeer {
     private static final String CLUSTER_ID = "cmluZ21xLWJlbmNoLWthZg";
 
     private final KafkaConfig config;
+    private final @Nullable KafkaSecurity security;
 
-    KafkaPeer(Path dir, FlushMode flush, Distribution distribution, Await await) {
+    KafkaPeer(Path dir, FlushMode flush, boolean secure, Distribution distribution, Await await) {
         super(dir, distribution, await);
         this.config = new KafkaConfig(dir, Ports.freeBase(KafkaConfig::ports), flush);
+        this.security = secure ? new KafkaSecurity(dir) : null;
     }
 
     @Override
@@ -53,6 +56,9 @@ final class KafkaPeer extends ClientManagedPeer {
                 config.flush() == FlushMode.SYNC
                         ? "log.flush.interval.messages=1: every replica forces each append before it counts as in its log"
                         : "page cache; Kafka's default, no flush interval");
+        if (security != null) {
+            facts.put("security", KafkaSecurity.FACT);
+        }
         return facts;
     }
 
@@ -60,9 +66,13 @@ final class KafkaPeer extends ClientManagedPeer {
     public void prepare() throws IOException {
         Files.createDirectories(config.dir());
         Files.writeString(config.loggingFile(), KafkaConfig.logging());
+        if (security != null) {
+            security.prepare(addresses());
+        }
         List<Process> formatting = new ArrayList<>();
         for (int node = 0; node < Replicas.NODES; node++) {
-            Files.writeString(config.file(node), config.server(node));
+            String open = config.server(node);
+            Files.writeString(config.file(node), security == null ? open : security.secured(open));
             formatting.add(new ProcessBuilder(formatCommand(node))
                     .redirectErrorStream(true)
                     .redirectOutput(formatLog(node).toFile())
@@ -71,6 +81,32 @@ final class KafkaPeer extends ClientManagedPeer {
         for (int node = 0; node < Replicas.NODES; node++) {
             awaitFormatted(formatting.get(node), node);
         }
+    }
+
+    private List<String> addresses() {
+        return List.of(address().split(","));
+    }
+
+    @Override
+    public void admit(Await await) throws IOException {
+        if (security == null) {
+            return;
+        }
+        awaitAnswer("the rights of Kafka's normal user", "admit");
+        for (String node : addresses()) {
+            Refusals.require(KafkaSecurity.refusesPlainText(node), node, "a client without TLS");
+        }
+        awaitAnswer("Kafka's refusal of a wrong password and of a user without the right", "refuses");
+    }
+
+    @Override
+    public List<String> accessArguments() {
+        return security == null ? List.of() : security.accessArguments();
+    }
+
+    @Override
+    List<String> adminArguments() {
+        return security == null ? List.of() : security.adminArguments();
     }
 
     private List<String> formatCommand(int node) {

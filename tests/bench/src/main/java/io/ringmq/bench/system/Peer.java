@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.process.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,18 @@ interface Peer extends AutoCloseable {
     /** The process between clients and nodes, if there is one. It starts when the nodes are whole. */
     default Optional<Server> proxy() {
         return Optional.empty();
+    }
+
+    /**
+     * Gives the normal user of a secured system its rights, once the system is whole.
+     *
+     * @throws IllegalStateException if the system lets in a client that it has to refuse
+     */
+    default void admit(Await await) throws IOException {}
+
+    /** See {@link BenchSystem#accessArguments}. */
+    default List<String> accessArguments() {
+        return List.of();
     }
 
     /** Asks for a topic; false if the system is not able to create it now. */

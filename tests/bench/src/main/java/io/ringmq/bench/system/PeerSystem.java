@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.Certificates;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Daemon;
 import io.ringmq.cluster.process.Directory;
@@ -57,11 +58,12 @@ final class PeerSystem implements BenchSystem {
             peer.prepare();
             system.start(peer.servers());
             system.awaitWhole();
+            peer.admit(await);
             system.start(peer.proxy().stream().toList());
             whole = true;
             return system;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write to " + dir, e);
+            throw new UncheckedIOException("cannot set up the system in " + dir, e);
         } finally {
             if (!whole) {
                 system.close();
@@ -75,6 +77,14 @@ final class PeerSystem implements BenchSystem {
 
     static Path dataDir(Path dir) {
         return dir.resolve("data");
+    }
+
+    static String host(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    static List<String> accessArguments(Certificates certificates, Path userFile) {
+        return List.of("--tls-trusted=" + certificates.authority(), "--user-file=" + userFile);
     }
 
     static String jvmVersion() {
@@ -113,6 +123,11 @@ final class PeerSystem implements BenchSystem {
     @Override
     public String address() {
         return peer.address();
+    }
+
+    @Override
+    public List<String> accessArguments() {
+        return peer.accessArguments();
     }
 
     @Override

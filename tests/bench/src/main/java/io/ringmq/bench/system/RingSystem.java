@@ -9,6 +9,10 @@ import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.Signal;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.transport.ClientTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +26,8 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
     private static final int FIRST_BASE_PORT = 20_000;
 
     private static final int FIRST_NAMESRV_PORT = FIRST_BASE_PORT + 999;
+
+    private static final Map<String, String> SECURE = Map.of("tlsMode", "enforcing", "accessControl", "enforcing");
 
     private final Scraper scraper;
     private final boolean shared;
@@ -54,6 +60,11 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
                 .withBrokerKey("segmentBytes", "1GiB");
     }
 
+    /** The same, with TLS and access control if it is to be secure. */
+    public static ClusterSpec spec(Path dir, FlushMode flush, boolean secure) {
+        return spec(dir, flush).withBrokerKeys(secure ? SECURE : Map.of());
+    }
+
     /**
      * Starts a cluster of any shape, on other ports if one of its own is taken, and waits until it is whole.
      *
@@ -72,11 +83,30 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
         try {
             system.awaitWhole();
             cluster.spreadLeaders();
+            system.requireRefusals();
             whole = true;
             return system;
         } finally {
             if (!whole) {
                 system.close();
+            }
+        }
+    }
+
+    private boolean isSecure() {
+        return cluster.spec().security().hasTls()
+                && cluster.spec().brokerKeys().entrySet().containsAll(SECURE.entrySet());
+    }
+
+    private void requireRefusals() {
+        ClusterSecurity security = cluster.spec().security();
+        ClientTls tls = security.clientTls();
+        if (tls != null && isSecure()) {
+            try {
+                Refusals.require(
+                        cluster.spec().clientAddress(leaderNode(""), RING), tls, Credentials.read(security.userFile()), await);
+            } catch (IOException e) {
+                throw new UncheckedIOException("the normal user cannot be read", e);
             }
         }
     }
@@ -120,6 +150,9 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
                 cluster.spec().flush().equals(FlushMode.SYNC.word())
                         ? "every node of the majority has forced the message to disk before it is acknowledged"
                         : "page cache; forced later");
+        if (isSecure()) {
+            facts.put("security", "TLS for clients and between nodes; access control, a normal user");
+        }
         return facts;
     }
 

@@ -3,6 +3,7 @@ package io.ringmq.bench.system;
 import io.ringmq.cluster.ClusterView;
 import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.apache.ApacheLayout;
+import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.JavaCommand;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Apache RocketMQ, replicated by DLedger or by its controller mode, and with a proxy for gRPC if asked. */
 final class RocketMqPeer implements Peer {
@@ -34,14 +36,16 @@ final class RocketMqPeer implements Peer {
     private final Distribution distribution;
     private final RocketMqConfig config;
     private final ApacheLayout layout;
+    private final @Nullable RocketMqSecurity security;
     private final ClusterView view;
 
-    RocketMqPeer(SystemKind replication, Path dir, FlushMode flush, Distribution distribution) {
+    RocketMqPeer(SystemKind replication, Path dir, FlushMode flush, boolean secure, Distribution distribution) {
         this.distribution = distribution;
         int basePort = Ports.freeBase(base -> new RocketMqConfig(dir, base, replication, flush).ports());
         this.config = new RocketMqConfig(dir, basePort, replication, flush);
         this.layout = config.layout();
-        this.view = new ClusterView(layout.namesrvAddress());
+        this.security = secure ? new RocketMqSecurity(dir, layout) : null;
+        this.view = security == null ? new ClusterView(layout.namesrvAddress()) : security.view();
     }
 
     @Override
@@ -71,6 +75,9 @@ final class RocketMqPeer implements Peer {
                         ? "written by a majority"
                         : "allAckInSyncStateSet: received by every slave in the sync state set");
         facts.put("flush", flushFact());
+        if (security != null) {
+            facts.put("security", RocketMqSecurity.FACT);
+        }
         facts.put(
                 "deviations from defaults",
                 "sendMessageThreadPoolNums=16, waitTimeMillsInSendQueue=5000, larger pulls allowed, no timeouts for silence");
@@ -96,7 +103,9 @@ final class RocketMqPeer implements Peer {
         Files.createDirectories(config.dir());
         Files.writeString(config.file(ApacheLayout.NAMESERVER), config.nameserver());
         for (int node = 0; node < Replicas.NODES; node++) {
-            Files.writeString(config.file(PeerSystem.nodeName(node)), config.broker(node));
+            Files.writeString(
+                    config.file(PeerSystem.nodeName(node)),
+                    config.broker(node) + (security == null ? "" : security.brokerSettings()));
         }
         if (config.hasProxy()) {
             Files.writeString(config.file(PROXY), config.proxy());
@@ -137,7 +146,22 @@ final class RocketMqPeer implements Peer {
     private List<String> options(String name, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
         options.addAll(layout.directoryOptions(name));
+        if (security != null) {
+            options.addAll(security.jvmOptions());
+        }
         return options;
+    }
+
+    @Override
+    public void admit(Await await) throws IOException {
+        if (security != null) {
+            security.admit(view, await);
+        }
+    }
+
+    @Override
+    public List<String> accessArguments() {
+        return security == null ? List.of() : security.accessArguments();
     }
 
     @Override

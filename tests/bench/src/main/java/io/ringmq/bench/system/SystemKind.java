@@ -42,15 +42,31 @@ public enum SystemKind {
     }
 
     /**
+     * Requires that the system can be measured with TLS and access control.
+     *
+     * @throws IllegalArgumentException if it cannot
+     */
+    public void requireSecurable() {
+        if (this != RINGMQ && this != ROCKETMQ_CONTROLLER && this != KAFKA) {
+            throw new IllegalArgumentException(
+                    "--secure is for ringmq, rocketmq-controller and kafka; leave it out for " + label());
+        }
+    }
+
+    /**
      * Starts the system on free ports, with 1 GiB of heap per broker where it is a JVM, and waits until it is whole. Its
      * processes are killed when this JVM ends, at the latest.
      *
      * @param dir the system gets a new directory below it, named after itself and the time
-     * @throws IllegalArgumentException if the system does not have the flush mode
+     * @param secure whether it has TLS and access control
+     * @throws IllegalArgumentException if the system does not have the flush mode, or cannot be secured
      * @throws IllegalStateException if its software is not there; the message says how to get it
      * @throws io.ringmq.cluster.process.AwaitException with the end of a log if it does not start
      */
-    public BenchSystem start(Path dir, FlushMode flush, Await await) {
+    public BenchSystem start(Path dir, FlushMode flush, boolean secure, Await await) {
+        if (secure) {
+            requireSecurable();
+        }
         if (!supports(flush)) {
             throw new IllegalArgumentException(
                     label() + " has no mode like --flush " + flush.word() + "; name the other one");
@@ -61,10 +77,10 @@ public enum SystemKind {
         Distribution build = Distribution.fromSystemProperty();
         Function<Peer, BenchSystem> start = peer -> PeerSystem.start(peer, systemDir, flush, await);
         return switch (this) {
-            case RINGMQ -> RingSystem.start(RingSystem.spec(systemDir, flush), await);
+            case RINGMQ -> RingSystem.start(RingSystem.spec(systemDir, flush, secure), await);
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER, ROCKETMQ_PROXY ->
-                start.apply(new RocketMqPeer(this, systemDir, flush, build));
-            case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, build, await));
+                start.apply(new RocketMqPeer(this, systemDir, flush, secure, build));
+            case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, secure, build, await));
             case ETCD -> start.apply(new EtcdPeer(systemDir));
             case NATS -> start.apply(new NatsPeer(systemDir, build, await));
         };

@@ -36,7 +36,16 @@ class SystemKindTest {
         assertFalse(SystemKind.NATS.supports(FlushMode.SYNC));
         Await await = new Await(Clock.systemUTC());
         assertThrows(
-                IllegalArgumentException.class, () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, await));
+                IllegalArgumentException.class,
+                () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, false, await));
         assertFalse(Files.exists(dir.resolve("rocketmq-dledger-sync")));
+    }
+
+    @Test
+    void aSystemThatCannotBeSecuredIsNotMeasuredOpen(@TempDir Path dir) {
+        Await await = new Await(Clock.systemUTC());
+        IllegalArgumentException e = assertThrows(
+                IllegalArgumentException.class, () -> SystemKind.NATS.start(dir, FlushMode.ASYNC, true, await));
+        assertEquals("--secure is for ringmq, rocketmq-controller and kafka; leave it out for nats", e.getMessage());
     }
 }

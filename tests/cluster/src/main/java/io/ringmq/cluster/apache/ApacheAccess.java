@@ -43,7 +43,8 @@ public record ApacheAccess(ApacheLayout layout) {
         return layout.mode() == ApacheMode.MASTER_SLAVE;
     }
 
-    String brokerSettings() {
+    /** Lines of a broker's properties file. */
+    public String brokerSettings() {
         if (isPlain()) {
             return "aclEnable=true\n";
         }
@@ -57,7 +58,7 @@ public record ApacheAccess(ApacheLayout layout) {
                 """.formatted(ADMIN.accessKey(), ADMIN.secretKey());
     }
 
-    void writeFiles() throws IOException {
+    public void writeFiles() throws IOException {
         writeSecret(adminFile(), toolsFile(ADMIN));
         writeSecret(applicationFile(), toolsFile(APPLICATION));
         for (int node = 0; isPlain() && node < layout.mode().brokers(); node++) {
@@ -92,7 +93,7 @@ public record ApacheAccess(ApacheLayout layout) {
     }
 
     /** What creates {@link #APPLICATION} on a broker that runs. */
-    List<Command> requests() {
+    public List<Command> requests() {
         if (isPlain()) {
             return List.of();
         }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client of the RocketMQ protocol needs to be let in.
+ * What a client needs to be let in.
  *
  * @param trusted PEM file of the authority; null for plain text
  * @param userFile with accessKey and secretKey; null to sign nothing

@@ -30,6 +30,7 @@ public final class KafkaClient implements LoadClient {
     @Override
     public Sender openSender(Tuning tuning, String name) {
         Map<String, Object> settings = producerSettings(tuning);
+        settings.putAll(KafkaAccess.settings(endpoint.access()));
         settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, endpoint.address());
         settings.put(ProducerConfig.CLIENT_ID_CONFIG, name);
         KafkaProducer<byte[], byte[]> producer =
@@ -65,7 +66,7 @@ public final class KafkaClient implements LoadClient {
 
     @Override
     public Receiver openReceiver(String group, MessageHandler handler) {
-        Map<String, Object> settings = new HashMap<>();
+        Map<String, Object> settings = new HashMap<>(KafkaAccess.settings(endpoint.access()));
         settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, endpoint.address());
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");

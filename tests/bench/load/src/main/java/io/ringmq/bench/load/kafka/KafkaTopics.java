@@ -1,7 +1,9 @@
 package io.ringmq.bench.load.kafka;
 
+import io.ringmq.bench.load.client.Access;
 import io.ringmq.bench.load.client.PeerAdmin;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +19,10 @@ import org.apache.kafka.common.errors.TopicExistsException;
 /** Kafka's admin client. Node i has the id i + 1. */
 public final class KafkaTopics implements PeerAdmin {
     private final String bootstrapServers;
+    private final Map<String, Object> access;
 
-    public KafkaTopics(String bootstrapServers) {
+    public KafkaTopics(String bootstrapServers, Access access) {
+        this.access = KafkaAccess.settings(access);
         this.bootstrapServers = bootstrapServers;
     }
 
@@ -86,10 +90,15 @@ public final class KafkaTopics implements PeerAdmin {
                 .toList();
     }
 
-    private static Admin connect(String servers) {
-        return Admin.create(Map.of(
-                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, servers,
-                AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis(),
-                AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis()));
+    private Admin connect(String servers) {
+        return connect(servers, access);
+    }
+
+    static Admin connect(String servers, Map<String, Object> access) {
+        Map<String, Object> settings = new HashMap<>(access);
+        settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, servers);
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
+        return Admin.create(settings);
     }
 }

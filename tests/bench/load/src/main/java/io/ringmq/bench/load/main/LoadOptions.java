@@ -21,10 +21,14 @@ final class LoadOptions {
     @Option(names = "--address", required = true, description = "nameservers or bootstrap servers")
     private String address = "";
 
-    @Option(names = "--tls-trusted", description = "speak TLS and trust this authority; RocketMQ's client and ours")
+    @Option(
+            names = "--tls-trusted",
+            description = "speak TLS and trust this authority; RocketMQ's client, Kafka's and ours")
     private @Nullable Path trusted;
 
-    @Option(names = "--user-file", description = "sign as the user of this tools.yml; RocketMQ's client and ours")
+    @Option(
+            names = "--user-file",
+            description = "act as the user of this tools.yml; RocketMQ's client, Kafka's and ours")
     private @Nullable Path userFile;
 
     @Option(names = "--topic", required = true, description = "a topic that exists")
