@@ -213,7 +213,9 @@ public final class CompareCommand implements Callable<Integer> {
         System.out.println(workload.label() + ": " + workload.title());
         // Trials and idleness are what they are from the first window on.
         boolean warmsUp = workload != Workload.W6 && workload != Workload.IDLE;
-        Duel.Rounds rounds = warmsUp ? new Duel.Rounds(warmupWindows, warmupPairs, pairs) : new Duel.Rounds(0, pairs);
+        Duel.Rounds rounds = warmsUp
+                ? new Duel.Rounds(options.warming(workload), warmupWindows, warmupPairs, pairs)
+                : new Duel.Rounds(0, pairs);
         LoadPlan plan = turnMs == 0 ? options.plan() : options.plan().with(LoadPlan.TURN_MS, Integer.toString(turnMs));
         if (workload == Workload.COLD) {
             rounds = new Duel.Rounds(0, COLD_WINDOWS);

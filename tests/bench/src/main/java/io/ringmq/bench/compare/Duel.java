@@ -48,9 +48,9 @@ final class Duel {
             all.put("axis", axis);
         }
         try (Side sideA = open(a, workload, plans.a())) {
-            warmUpAndPause(sideA, rounds.warmupWindows());
+            warmUpAndPause(sideA, "a", rounds, all);
             try (Side sideB = openBeside(sideA, workload, plans.b())) {
-                warmUpAndPause(sideB, rounds.warmupWindows());
+                warmUpAndPause(sideB, "b", rounds, all);
                 return new Alternation(sideA, sideB, all, plans.a().sizeBytes(), results)
                         .run(rounds.warmupPairs(), rounds.pairs());
             }
@@ -60,18 +60,20 @@ final class Duel {
     /**
      * How often both are measured.
      *
+     * @param warming of each side, before all else
      * @param warmupWindows of each side in a row, before the first pair
      * @param warmupPairs before the first that counts
      */
-    record Rounds(int warmupWindows, int warmupPairs, int pairs) {
+    record Rounds(Warming warming, int warmupWindows, int warmupPairs, int pairs) {
         Rounds(int warmupPairs, int pairs) {
-            this(0, warmupPairs, pairs);
+            this(Warming.NONE, 0, warmupPairs, pairs);
         }
     }
 
-    private static void warmUpAndPause(Side side, int windows) {
+    private void warmUpAndPause(Side side, String name, Rounds rounds, Map<String, String> labels) {
         try {
-            for (int i = 0; i < windows; i++) {
+            rounds.warming().warm(side, labels).ifPresent(warmup -> results.accept(warmup.withLabel("side", name)));
+            for (int i = 0; i < rounds.warmupWindows(); i++) {
                 side.measure();
             }
         } finally {

@@ -3,6 +3,7 @@ package io.ringmq.bench.compare;
 import io.ringmq.cluster.process.EventProcess;
 import io.ringmq.cluster.process.Signal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,13 @@ final class LoadSide extends ContestantSide {
         return other instanceof LoadSide beside && beside.load == load && load.hasTurns()
                 ? load.turns(topic, beside.topic)
                 : List.of();
+    }
+
+    @Override
+    public List<Long> loadedPids() {
+        List<Long> pids = new ArrayList<>(contestant.system().brokerPids());
+        pids.add(load.pid());
+        return pids;
     }
 
     @Override

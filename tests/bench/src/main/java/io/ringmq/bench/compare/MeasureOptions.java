@@ -12,6 +12,7 @@ import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ final class MeasureOptions {
                             + " (${DEFAULT-VALUE})")
     private int warmupSeconds;
 
+    @Option(
+            names = "--steady-seconds",
+            defaultValue = "0",
+            description = {
+                "run each workload on each system until its rate is steady and the JIT compilers rest, but begin no window",
+                "after this many seconds; that takes six windows at least. 0 for no such load (${DEFAULT-VALUE})"
+            })
+    private int steadySeconds;
+
     @Option(names = "--seconds", defaultValue = "10", description = "length of a measured window (${DEFAULT-VALUE})")
     private int seconds;
 
@@ -76,6 +86,14 @@ final class MeasureOptions {
 
     LoadPlan plan() {
         return new LoadPlan(queues, sizeBytes, warmupSeconds, seconds, more);
+    }
+
+    /** How a workload is warmed; that of cold brokers is not. */
+    Warming warming(Workload workload) {
+        if (steadySeconds < 0) {
+            throw new IllegalArgumentException("--steady-seconds is " + steadySeconds + "; name 0 or more");
+        }
+        return workload == Workload.COLD ? Warming.NONE : new Warming(Duration.ofSeconds(steadySeconds), await.clock());
     }
 
     String flush() {

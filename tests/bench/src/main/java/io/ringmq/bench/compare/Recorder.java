@@ -4,6 +4,7 @@ import io.ringmq.bench.report.Metric;
 import io.ringmq.bench.report.Result;
 import io.ringmq.bench.report.ResultFile;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
@@ -37,6 +38,13 @@ final class Recorder implements Consumer<Result> {
         file.accept(result);
         if (result.type().equals("window")) {
             System.out.println(describe(result));
+        } else if (result.type().equals("warmup")) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "  %s is %s after %.0f s%n",
+                    result.label("system"),
+                    result.label("steady").equals("yes") ? "steady" : "NOT steady",
+                    result.value("seconds").orElse(0));
         }
     }
 

@@ -53,6 +53,9 @@ public final class RunCommand implements Callable<Integer> {
             for (Workload workload : workloads) {
                 LoadPlan plan = options.plan();
                 try (Side side = ContestantSide.start(alone, workload, plan)) {
+                    options.warming(workload)
+                            .warm(side, labels(recorder, workload))
+                            .ifPresent(recorder);
                     for (int window = 0; window < runs; window++) {
                         Result result = window(recorder, workload, plan, side);
                         recorder.accept(result);
@@ -66,9 +69,14 @@ public final class RunCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Result window(Recorder recorder, Workload workload, LoadPlan plan, Side side) {
+    private Map<String, String> labels(Recorder recorder, Workload workload) {
         Map<String, String> labels = new LinkedHashMap<>(recorder.labels(options.flush()));
         labels.put("workload", workload.label());
+        return labels;
+    }
+
+    private Result window(Recorder recorder, Workload workload, LoadPlan plan, Side side) {
+        Map<String, String> labels = labels(recorder, workload);
         labels.putAll(side.labels());
         Map<String, Double> values = new LinkedHashMap<>();
         values.put("sizeBytes", (double) plan.sizeBytes());

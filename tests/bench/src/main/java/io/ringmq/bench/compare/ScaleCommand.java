@@ -69,7 +69,7 @@ public final class ScaleCommand implements Callable<Integer> {
         try {
             Contestant larger = start(size, recorder);
             Duel duel = new Duel(larger, base, recorder.labels(options.flush()), recorder);
-            Duel.Rounds rounds = new Duel.Rounds(warmupPairs, pairs);
+            Duel.Rounds rounds = new Duel.Rounds(options.warming(axis.workload()), 0, warmupPairs, pairs);
             LoadPlan plan = options.plan();
             Duel.Plans plans = new Duel.Plans(axis.plan(plan, size), axis.plan(plan, baseSize));
             priming.prime(duel, plans, List.of(axis.workload()));

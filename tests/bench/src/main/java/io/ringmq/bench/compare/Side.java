@@ -30,6 +30,11 @@ interface Side extends AutoCloseable {
         return List.of();
     }
 
+    /** The processes of its brokers and its load generator; empty if it has no continuous load. */
+    default List<Long> loadedPids() {
+        return List.of();
+    }
+
     /** Ends its load; the system runs on. */
     @Override
     void close();

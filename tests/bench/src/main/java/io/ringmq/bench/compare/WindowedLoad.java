@@ -88,6 +88,10 @@ final class WindowedLoad implements AutoCloseable {
         }
     }
 
+    long pid() {
+        return load.pid();
+    }
+
     @Override
     public void close() {
         load.close();

@@ -39,6 +39,7 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
         sections.put("raw", plain.raw());
         sections.put("floor", ComparisonSections.floor(peers, results));
         sections.put("jmh", plain.jmh());
+        sections.put("warmups", plain.warmups());
         sections.put("systems", plain.systems());
         sections.put("runs", plain.runs(all));
         sections.replaceAll((name, text) -> text.isEmpty() ? NOTHING : text);

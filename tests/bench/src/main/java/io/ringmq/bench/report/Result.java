@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {"type":"window","run":"20261121-160000-w2","system":"kafka","workload":"w2","pair":0,"messagesPerSecond":5853.1}
  *   type     run      a start of the program: machine, date, commit, command
  *            system   a system it started: versions, flags
+ *            warmup   the load on one system until it was steady, or the time was over
  *            window   one measured window of one system
  *            pair     the ratios a : b of two windows that followed each other
  *            raw      a limit of the machine

@@ -117,6 +117,28 @@ public final class ResultSections {
         return value.isPresent() ? Numbers.grouped(value.getAsDouble(), 2) : "";
     }
 
+    /** How long each side was warmed, and whether it became steady. */
+    public String warmups() {
+        return Table.of(
+                        results.ofType("warmup").all(),
+                        (warmup, row) -> row.cell(
+                                        "system (client)", warmup.label("system") + " (" + warmup.label("client") + ")")
+                                .cell("workload", warmup.label("workload") + ", flush " + warmup.label("flush"))
+                                .cell("run", (warmup.label("run") + " " + warmup.label("side")).strip())
+                                .cell(
+                                        "seconds",
+                                        Numbers.plain(warmup.value("seconds").orElse(0)))
+                                .cell("steady", warmup.label("steady"))
+                                .cell(
+                                        "JIT, % of CPU at the end",
+                                        Numbers.grouped(
+                                                100
+                                                        * warmup.value("compilerShare")
+                                                                .orElse(0),
+                                                1)))
+                .text();
+    }
+
     /** Versions and flags of each system and flush mode, as it was started last. */
     String systems() {
         Map<String, Result> last = new TreeMap<>();

@@ -20,14 +20,18 @@ public final class CpuTime {
 
     /** User and system time of all the processes together, in microseconds. */
     public static long micros(Collection<Long> pids) {
-        return pids.stream().mapToLong(CpuTime::micros).sum();
+        return pids.stream().mapToLong(pid -> micros(pid.longValue())).sum();
+    }
+
+    /** The same from the stat file of a process or a thread. */
+    static long micros(String stat) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+        return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) * MICROS_PER_TICK;
     }
 
     private static long micros(long pid) {
         try {
-            String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) * MICROS_PER_TICK;
+            return micros(Files.readString(Path.of("/proc", Long.toString(pid), "stat")));
         } catch (IOException e) {
             throw new UncheckedIOException("no CPU time of process " + pid, e);
         }
