@@ -37,7 +37,10 @@ final class Refusals {
     /** Repeats a request until there is an answer; a broker that has just started may take its time. */
     static Command answerOf(String broker, Await await, Supplier<Optional<Command>> request) {
         List<Command> answers = new ArrayList<>();
-        await.until("an answer of the broker at " + broker, PeerSystem.LEADER_TIMEOUT, () -> request.get().map(answers::add).isPresent());
+        await.until(
+                "an answer of the broker at " + broker,
+                PeerSystem.LEADER_TIMEOUT,
+                () -> request.get().map(answers::add).isPresent());
         return answers.get(0);
     }
 

@@ -104,7 +104,10 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
         if (tls != null && isSecure()) {
             try {
                 Refusals.require(
-                        cluster.spec().clientAddress(leaderNode(""), RING), tls, Credentials.read(security.userFile()), await);
+                        cluster.spec().clientAddress(leaderNode(""), RING),
+                        tls,
+                        Credentials.read(security.userFile()),
+                        await);
             } catch (IOException e) {
                 throw new UncheckedIOException("the normal user cannot be read", e);
             }

@@ -83,14 +83,19 @@ final class RocketMqSecurity {
             requireNativeTls(node);
         }
         Refusals.require(
-                view.leader(layout.brokerName()).orElseThrow(), certificates.clientTls(), ApacheAccess.APPLICATION, await);
+                view.leader(layout.brokerName()).orElseThrow(),
+                certificates.clientTls(),
+                ApacheAccess.APPLICATION,
+                await);
     }
 
     /** A request that is repeated may find its work done. */
     private static void require(ClusterView view, String broker, Command request, Await await) {
         Command answer = Refusals.answerOf(broker, await, () -> view.answer(broker, request));
-        if (answer.code() != ResponseCode.SUCCESS && !String.valueOf(answer.remark()).contains("is existed")) {
-            throw new IllegalStateException("the broker at " + broker + " did not create the normal user: " + answer.remark());
+        if (answer.code() != ResponseCode.SUCCESS
+                && !String.valueOf(answer.remark()).contains("is existed")) {
+            throw new IllegalStateException(
+                    "the broker at " + broker + " did not create the normal user: " + answer.remark());
         }
     }
 
