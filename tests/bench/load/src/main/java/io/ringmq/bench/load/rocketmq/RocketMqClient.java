@@ -25,6 +25,12 @@ public final class RocketMqClient implements LoadClient {
 
     private static final int SEND_TIMEOUT_MS = 10_000;
 
+    /**
+     * A consumer that starts may drop the heartbeat that announces its subscription, and RocketMQ then refuses its pulls until the
+     * next one, by default for 30 s.
+     */
+    private static final int HEARTBEAT_MS = 5_000;
+
     private final Endpoint endpoint;
 
     public RocketMqClient(Endpoint endpoint) {
@@ -67,6 +73,7 @@ public final class RocketMqClient implements LoadClient {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, hook());
         consumer.setNamesrvAddr(endpoint.address());
         consumer.setInstanceName(group);
+        consumer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             messages.forEach(message -> handler.onMessage(ByteBuffer.wrap(message.getBody())));
