@@ -6,9 +6,7 @@ import io.ringmq.remoting.settings.WrittenValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,6 +35,7 @@ public final class Credentials {
 
     private static final String ALGORITHM = "HmacSHA1";
     private static final int SIGNATURE_CHARS = 28;
+    private static final int USUAL_VALUE_CHARS = 256;
 
     /** Java clients up to 4.9.3 leave this field out of their signature. */
     private static final String UNIQUE_KEY_QUERY = "_UNIQUE_KEY_QUERY";
@@ -49,14 +48,12 @@ public final class Credentials {
 
     private final String accessKey;
     private final String secretKey;
-
-    /** Only copied, which saves the search for a provider and the preparation of the key. */
-    private final Mac prototype;
+    private final Hmac hmac;
 
     private Credentials(String accessKey, String secretKey) {
         this.accessKey = accessKey;
         this.secretKey = secretKey;
-        this.prototype = newMac(secretKey);
+        this.hmac = new Hmac(new SecretKeySpec(utf8(secretKey), ALGORITHM));
     }
 
     /**
@@ -171,7 +168,8 @@ public final class Credentials {
                 given = value.toLowerCase(Locale.ROOT);
             }
         }
-        return user.equals(accessKey) && same(HexFormat.of().formatHex(mac().doFinal(utf8(dateTime))), given);
+        return user.equals(accessKey)
+                && same(HexFormat.of().formatHex(hmac.begin().doFinal(utf8(dateTime))), given);
     }
 
     /** Whether this is the secret; takes a time that tells nothing of it. */
@@ -180,38 +178,15 @@ public final class Credentials {
     }
 
     private String signature(Command request) {
-        Map<String, String> fields = request.fields();
-        List<String> names = new ArrayList<>(fields.size());
-        fields.forEach((name, value) -> names.add(name));
-        names.sort(null);
-        StringBuilder values = new StringBuilder(256);
-        for (String name : names) {
-            if (!name.equals(SIGNATURE)) {
-                values.append(fields.get(name));
-            }
+        SortedFields fields = new SortedFields(request.fields(), SIGNATURE);
+        StringBuilder values = new StringBuilder(USUAL_VALUE_CHARS);
+        for (int i = 0; i < fields.size(); i++) {
+            values.append(fields.value(i));
         }
-        Mac mac = mac();
+        Mac mac = hmac.begin();
         mac.update(utf8(values.toString()));
         mac.update(request.body().duplicate());
         return Base64.getEncoder().encodeToString(mac.doFinal());
-    }
-
-    private Mac mac() {
-        try {
-            return (Mac) prototype.clone();
-        } catch (CloneNotSupportedException e) {
-            return newMac(secretKey); // a provider other than the JDK's
-        }
-    }
-
-    private static Mac newMac(String secret) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(utf8(secret), ALGORITHM));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
-        }
     }
 
     private static boolean same(String expected, String given) {

@@ -12,8 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +41,28 @@ class CredentialsTest {
         assertFalse(USER.signed(signed.withField("b", "other")));
         assertFalse(USER.signed(signed.withBody(new byte[5])));
         assertFalse(USER.signed(REQUEST));
+    }
+
+    @Test
+    void signsAnyRequestAsItsDefinitionSays() throws GeneralSecurityException {
+        Random random = new Random(41);
+        for (int round = 0; round < 300; round++) {
+            Command request = RandomRequests.next(random);
+            Map<String, String> fields = new TreeMap<>(request.fields());
+            fields.put("AccessKey", "accessKey01");
+            Mac mac = Mac.getInstance("HmacSHA1");
+            mac.init(new SecretKeySpec("secretKey01".getBytes(StandardCharsets.UTF_8), "HmacSHA1"));
+            mac.update(String.join("", fields.values()).getBytes(StandardCharsets.UTF_8));
+            mac.update(request.body().duplicate());
+
+            Command signed = USER.sign(request);
+
+            assertEquals(
+                    Base64.getEncoder().encodeToString(mac.doFinal()),
+                    signed.fields().get("Signature"),
+                    "round " + round);
+            assertTrue(USER.signed(signed), "round " + round);
+        }
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ringmq.server.admin;
 
+import io.ringmq.remoting.access.Hmac;
+import io.ringmq.remoting.access.SortedFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.settings.TextFile;
 import java.io.IOException;
@@ -8,12 +10,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,9 +59,9 @@ public final class AdminKey {
     /** A key behind the name of a setting. */
     private static final Pattern NAMED = Pattern.compile("(?is)[a-z_.-]{0,20}(?:key|secret)\\h*[=:]\\h*(.{32,})");
 
-    private final SecretKeySpec key;
+    private final Hmac key;
     /** Accepted too: what a release that took the file as it stands signs with, and the second key of a rotation. */
-    private final List<SecretKeySpec> others;
+    private final List<Hmac> others;
 
     private final @Nullable String oddity;
 
@@ -71,8 +71,8 @@ public final class AdminKey {
 
     private AdminKey(SecretKeySpec key, Stream<SecretKeySpec> others, @Nullable String oddity) {
         this.oddity = oddity;
-        this.key = key;
-        this.others = others.filter(other -> !other.equals(key)).toList();
+        this.key = new Hmac(key);
+        this.others = others.filter(other -> !other.equals(key)).map(Hmac::new).toList();
     }
 
     /** The key with this secret text, 32 to 4,096 bytes; white space around it does not count. */
@@ -82,10 +82,11 @@ public final class AdminKey {
 
     /** A key that signs as this one, and accepts the signatures of both. */
     public AdminKey or(AdminKey second) {
-        return new AdminKey(key, Stream.concat(others.stream(), second.all()), oddity);
+        return new AdminKey(
+                key.key(), Stream.concat(others.stream(), second.all()).map(Hmac::key), oddity);
     }
 
-    private Stream<SecretKeySpec> all() {
+    private Stream<Hmac> all() {
         return Stream.concat(Stream.of(key), others.stream());
     }
 
@@ -256,39 +257,31 @@ public final class AdminKey {
 
     /** Whether a text that somebody has typed is this key. The time that it takes tells nothing of the key. */
     public boolean matches(String text) {
-        return MessageDigest.isEqual(secret(text).getBytes(StandardCharsets.UTF_8), key.getEncoded());
+        return MessageDigest.isEqual(
+                secret(text).getBytes(StandardCharsets.UTF_8), key.key().getEncoded());
     }
 
-    private static boolean isSigned(SecretKeySpec key, Command request, String given) {
+    private static boolean isSigned(Hmac key, Command request, String given) {
         byte[] expected = HexFormat.of().formatHex(signature(key, request)).getBytes(StandardCharsets.US_ASCII);
         return MessageDigest.isEqual(expected, given.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] signature(SecretKeySpec key, Command request) {
-        TreeMap<String, String> fields = new TreeMap<>(request.fields());
-        fields.remove(SIGNATURE_FIELD);
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(number(request.code()));
-            mac.update(number(fields.size()));
-            fields.forEach((name, value) -> List.of(name, value).forEach(text -> update(mac, text)));
-            mac.update(number(request.body().remaining()));
-            mac.update(request.body().duplicate());
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+    private static byte[] signature(Hmac key, Command request) {
+        SortedFields fields = new SortedFields(request.fields(), SIGNATURE_FIELD);
+        byte[][] texts = new byte[2 * fields.size()][];
+        int headBytes = (3 + texts.length) * Integer.BYTES;
+        for (int i = 0; i < texts.length; i++) {
+            texts[i] = (i % 2 == 0 ? fields.name(i / 2) : fields.value(i / 2)).getBytes(StandardCharsets.UTF_8);
+            headBytes += texts[i].length;
         }
-    }
-
-    private static void update(Mac mac, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        mac.update(number(bytes.length));
-        mac.update(bytes);
-    }
-
-    private static byte[] number(int value) {
-        return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
+        ByteBuffer head = ByteBuffer.allocate(headBytes).putInt(request.code()).putInt(fields.size());
+        for (byte[] text : texts) {
+            head.putInt(text.length).put(text);
+        }
+        Mac mac = key.begin();
+        mac.update(head.putInt(request.body().remaining()).array());
+        mac.update(request.body().duplicate());
+        return mac.doFinal();
     }
 
     @Override

@@ -8,14 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.protocol.Command;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +48,43 @@ class AdminKeyTest {
         assertEquals(
                 new AdminKey.Proof(1_234, "000000000000000a"),
                 AdminKey.of(SECRET + "\n").proof(signed));
+    }
+
+    @Test
+    void signsAnyRequestAsItsDefinitionSays() throws IOException, GeneralSecurityException {
+        Random random = new Random(41);
+        for (int round = 0; round < 300; round++) {
+            Command signed = KEY.sign(randomRequest(random), round, round);
+            Map<String, String> fields = new TreeMap<>(signed.fields());
+            String signature = fields.remove("adminSignature");
+            ByteArrayOutputStream covered = new ByteArrayOutputStream();
+            DataOutputStream out = new DataOutputStream(covered);
+            out.writeInt(signed.code());
+            out.writeInt(fields.size());
+            for (var field : fields.entrySet()) {
+                for (String text : List.of(field.getKey(), field.getValue())) {
+                    out.writeInt(text.getBytes(StandardCharsets.UTF_8).length);
+                    out.write(text.getBytes(StandardCharsets.UTF_8));
+                }
+            }
+            out.writeInt(signed.body().remaining());
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(SECRET.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+            mac.update(covered.toByteArray());
+            mac.update(signed.body().duplicate());
+
+            assertEquals(HexFormat.of().formatHex(mac.doFinal()), signature, "round " + round);
+            assertNotNull(KEY.proof(signed), "round " + round);
+        }
+    }
+
+    private static Command randomRequest(Random random) {
+        Command request = Command.request(random.nextInt(), Map.of()).withBody(new byte[random.nextInt(100)]);
+        for (int left = random.nextInt(20); left > 0; left--) {
+            request = request.withField(
+                    Integer.toHexString(random.nextInt(300)), Character.toString(random.nextInt(0x12000)));
+        }
+        return request;
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.ringmq.remoting.access;
+
+import java.util.Map;
+
+/**
+ * The fields of a header in the order of their names, as signatures cover them. Every signed request is sorted, and most of its
+ * names are one letter, so this takes a fraction of the time of a {@link java.util.TreeMap}.
+ */
+public final class SortedFields {
+    /** Name, value, name, value, ... */
+    private final String[] pairs;
+
+    private int size;
+
+    /** @param leftOut the name of the field that has the signature */
+    public SortedFields(Map<String, String> fields, String leftOut) {
+        pairs = new String[2 * fields.size()];
+        fields.forEach((name, value) -> {
+            if (!name.equals(leftOut)) {
+                insert(name, value);
+            }
+        });
+    }
+
+    private void insert(String name, String value) {
+        int low = 0;
+        int high = size;
+        // Clients mostly send the names in their order.
+        for (int probe = size - 1; low < high; probe = (low + high) >>> 1) {
+            if (isBefore(name(probe), name)) {
+                low = probe + 1;
+            } else {
+                high = probe;
+            }
+        }
+        if (low < size) {
+            System.arraycopy(pairs, 2 * low, pairs, 2 * low + 2, 2 * (size - low));
+        }
+        pairs[2 * low] = name;
+        pairs[2 * low + 1] = value;
+        size++;
+    }
+
+    private static boolean isBefore(String one, String other) {
+        int byFirst = one.isEmpty() || other.isEmpty() ? 0 : one.charAt(0) - other.charAt(0);
+        return (byFirst == 0 ? one.compareTo(other) : byFirst) < 0;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public String name(int index) {
+        return pairs[2 * index];
+    }
+
+    public String value(int index) {
+        return pairs[2 * index + 1];
+    }
+}
