@@ -19,24 +19,41 @@ import org.jspecify.annotations.Nullable;
 final class FieldMap extends AbstractMap<String, String> {
     private static final int FIRST_CAPACITY = 16;
 
+    /** A copy is made to add fields: a signature, or who calls. */
+    private static final int SPARE_FIELDS = 2;
+
     /** Name, value, name, value, ... */
-    private String[] pairs = new String[2 * FIRST_CAPACITY];
+    private String[] pairs;
 
     private int size;
 
-    FieldMap() {}
+    FieldMap() {
+        pairs = new String[2 * FIRST_CAPACITY];
+    }
 
     FieldMap(Map<String, String> fields) {
-        this(fields, name -> false);
+        int capacity = 2 * (fields.size() + SPARE_FIELDS);
+        if (fields instanceof FieldMap other) {
+            pairs = Arrays.copyOf(other.pairs, capacity);
+            size = other.size;
+        } else {
+            pairs = new String[capacity];
+            fields.forEach(this::append);
+        }
     }
 
     /** A copy without some fields. */
     FieldMap(Map<String, String> fields, Predicate<String> leftOut) {
-        fields.forEach((name, value) -> {
-            if (!leftOut.test(name)) {
-                append(name, value);
+        this(fields);
+        int kept = 0;
+        for (int i = 0; i < 2 * size; i += 2) {
+            if (!leftOut.test(pairs[i])) {
+                pairs[kept++] = pairs[i];
+                pairs[kept++] = pairs[i + 1];
             }
-        });
+        }
+        Arrays.fill(pairs, kept, 2 * size, null);
+        size = kept / 2;
     }
 
     @Override

@@ -37,6 +37,26 @@ class FieldMapTest {
     }
 
     @Test
+    void aCopyIsItsOwnAndKeepsTheOrder() {
+        Random random = new Random(SEED);
+        for (int round = 0; round < 200; round++) {
+            FieldMap original = new FieldMap();
+            random.ints(random.nextInt(40), 0, 60).forEach(number -> original.put("n" + number, "old" + number));
+            Map<String, String> before = new LinkedHashMap<>(original);
+            String digit = Integer.toString(random.nextInt(10));
+            Map<String, String> expected = new LinkedHashMap<>(original);
+            expected.keySet().removeIf(name -> name.contains(digit));
+
+            FieldMap copy = new FieldMap(round % 2 == 0 ? original : before, name -> name.contains(digit));
+            random.ints(random.nextInt(20), 0, 60)
+                    .forEach(number -> assertEquals(expected.put("n" + number, "new"), copy.put("n" + number, "new")));
+
+            assertEquals(List.copyOf(expected.entrySet()), List.copyOf(copy.entrySet()));
+            assertEquals(before, original);
+        }
+    }
+
+    @Test
     void nothingIsThereForOtherKeys() {
         FieldMap fields = new FieldMap();
         fields.put("a", "1");

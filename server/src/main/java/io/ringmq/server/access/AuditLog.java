@@ -218,7 +218,8 @@ public final class AuditLog {
 
     /** The name of a request's code, or its number. */
     public static String nameOf(Command request) {
-        return REQUEST_NAMES.getOrDefault(request.code(), Integer.toString(request.code()));
+        String name = REQUEST_NAMES.get(request.code());
+        return name == null ? Integer.toString(request.code()) : name;
     }
 
     private static Map<Integer, String> requestNames() {
