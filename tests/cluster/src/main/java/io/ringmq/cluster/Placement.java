@@ -20,11 +20,11 @@ public record Placement(String namesrvHost, List<String> nodeHosts, String launc
         nodeHosts = List.copyOf(nodeHosts);
     }
 
-    String hostOf(int node) {
+    public String hostOf(int node) {
         return nodeHosts.isEmpty() ? LOCALHOST : nodeHosts.get(node);
     }
 
-    List<String> launcherOf(String nodeName) {
+    public List<String> launcherOf(String nodeName) {
         return launcher.isEmpty()
                 ? List.of()
                 : Arrays.asList(launcher.replace("{node}", nodeName).split(" "));

@@ -129,11 +129,13 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        LoadClientKind ofA = clientA == null ? LoadClientKind.of(a, b) : clientA;
-        LoadClientKind ofB = clientB == null ? LoadClientKind.of(b, a) : clientB;
+        LoadClientKind ofA = clientA == null ? options.client(a, b) : clientA;
+        LoadClientKind ofB = clientB == null ? options.client(b, a) : clientB;
+        options.requireSecurable(a, b);
+        workloads = options.workloads(workloads);
+        options.requireDeployable(workloads, ofA, ofB);
         Recorder recorder = options.record();
         requireOneCluster();
-        options.requireSecurable(a, b);
         try (Contestant one = shared() ? options.startShared(ofA) : options.start(a, ofA);
                 Contestant other = startB(one, ofB)) {
             recorder.accept(one.facts(recorder.run(), options.flush()));

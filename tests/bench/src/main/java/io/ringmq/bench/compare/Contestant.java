@@ -2,6 +2,7 @@ package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.Result;
 import io.ringmq.bench.system.BenchSystem;
+import io.ringmq.bench.zone.ZoneNetwork;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.Event;
@@ -14,12 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A system that has been started, and the client it is measured with.
  *
  * @param label of the kind of system
- * @param setup what all contestants of a program share
+ * @param setup its surroundings
  * @param topics how many topics it was asked for: each gets a new name
  */
 record Contestant(BenchSystem system, String label, LoadClientKind client, Setup setup, AtomicInteger topics)
@@ -29,8 +31,13 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
      * What load generators are started with.
      *
      * @param dir for logs
+     * @param zones that the system runs in; null on loopback
      */
-    record Setup(Distribution distribution, Path dir, Await await) {
+    record Setup(
+            Distribution distribution,
+            Path dir,
+            Await await,
+            @Nullable ZoneNetwork zones) {
         Clock clock() {
             return await.clock();
         }
@@ -67,6 +74,9 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
         labels.put("run", run);
         labels.putAll(labels());
         labels.put("flush", flush);
+        if (setup.zones() != null) {
+            labels.put(Result.SETUP, Result.DEPLOYED);
+        }
         system.facts().forEach((name, value) -> labels.put(labels.containsKey(name) ? name + " means" : name, value));
         return new Result("system", labels, Map.of());
     }
@@ -86,6 +96,9 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
     EventProcess load(List<String> arguments, Consumer<Event> listener) {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(system.accessArguments());
+        if (setup.zones() != null) {
+            all.addAll(setup.zones().loadArguments());
+        }
         return LoadGenerator.start(setup.distribution(), client, setup.dir().resolve(label + "-client"), all, listener);
     }
 
@@ -93,5 +106,8 @@ record Contestant(BenchSystem system, String label, LoadClientKind client, Setup
     @Override
     public void close() {
         system.close();
+        if (setup.zones() != null) {
+            setup.zones().close();
+        }
     }
 }

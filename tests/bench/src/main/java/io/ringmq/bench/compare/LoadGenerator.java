@@ -32,6 +32,8 @@ public final class LoadGenerator {
             List<String> arguments,
             Consumer<Event> listener) {
         List<String> options = new ArrayList<>(JVM_OPTIONS);
+        // For clients in zones.
+        options.add("--add-exports=java.base/sun.nio.ch=ALL-UNNAMED");
         options.add("-Duser.home=" + dir);
         options.add("-Drocketmq.client.logRoot=" + dir.resolve("rocketmqlogs"));
         options.add("-Drocketmq.log.root=" + dir.resolve("rocketmqlogs"));

@@ -7,7 +7,9 @@ import io.ringmq.bench.system.BenchSystem;
 import io.ringmq.bench.system.FlushMode;
 import io.ringmq.bench.system.RingSystem;
 import io.ringmq.bench.system.SystemKind;
+import io.ringmq.bench.zone.ZoneNetwork;
 import io.ringmq.cluster.ClusterSpec;
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -46,6 +50,14 @@ final class MeasureOptions {
             description =
                     "TLS and access control on every system, and clients as a normal user; for ringmq, rocketmq-controller and kafka")
     private boolean secure;
+
+    @Option(
+            names = "--deployed",
+            description = {
+                "--flush sync and --secure, three zones 1 ms apart, stock clients in each zone, JSON bodies and workload flow;",
+                "counts the bytes between zones. Needs root"
+            })
+    private boolean deployed;
 
     @Option(
             names = "--warmup-seconds",
@@ -85,7 +97,44 @@ final class MeasureOptions {
     private final Distribution distribution = Distribution.fromSystemProperty();
 
     LoadPlan plan() {
-        return new LoadPlan(queues, sizeBytes, warmupSeconds, seconds, more);
+        Map<String, String> ofLoad = new TreeMap<>(deployed ? Deployed.LOAD : Map.of());
+        ofLoad.putAll(more);
+        return new LoadPlan(queues, sizeBytes, warmupSeconds, seconds, ofLoad);
+    }
+
+    /** The workloads that {@code --workload} names, or the default of the configuration. */
+    List<Workload> workloads(List<Workload> named) {
+        return deployed && !isGiven("--workload") ? List.of(Workload.FLOW) : named;
+    }
+
+    /** The client of a system that is compared with another, if none is named. */
+    LoadClientKind client(SystemKind system, SystemKind other) {
+        return LoadClientKind.of(system, deployed ? system : other);
+    }
+
+    /** Fails before anything is started if {@code --deployed} does not go with the other options. */
+    void requireDeployable(List<Workload> workloads, LoadClientKind... clients) {
+        if (deployed) {
+            if (isGiven("--flush") && flush != FlushMode.SYNC) {
+                throw new IllegalArgumentException("--deployed forces the logs; leave --flush out");
+            }
+            Deployed.require(workloads, List.of(clients));
+        }
+    }
+
+    /** Fails if {@code --deployed} was given to a command that has no zones. */
+    void requireLoopback() {
+        if (deployed) {
+            throw new IllegalArgumentException("--deployed is for compare and run");
+        }
+    }
+
+    private boolean isGiven(String option) {
+        return command.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    private boolean isSecure() {
+        return secure || deployed;
     }
 
     /** How a workload is warmed; that of cold brokers is not. */
@@ -97,23 +146,23 @@ final class MeasureOptions {
     }
 
     String flush() {
-        return flush.word();
+        return flushMode().word();
     }
 
     FlushMode flushMode() {
-        return flush;
+        return deployed ? FlushMode.SYNC : flush;
     }
 
     /** Fails before anything is started if one of the systems cannot be secured as asked. */
     void requireSecurable(SystemKind... kinds) {
-        if (secure) {
+        if (isSecure()) {
             List.of(kinds).forEach(SystemKind::requireSecurable);
         }
     }
 
     /** Starts a system; its processes end with this JVM at the latest. */
     Contestant start(SystemKind kind, LoadClientKind client) {
-        return start(kind, client, flush);
+        return start(kind, client, flushMode());
     }
 
     /** Starts a system in a flush mode of its own. */
@@ -126,7 +175,15 @@ final class MeasureOptions {
             return startBuild(client, ownFlush, null, Map.of());
         }
         System.out.println("starting " + kind.label() + ", flush " + ownFlush.word());
-        return contestant(kind.start(dir.toAbsolutePath(), ownFlush, secure, await), kind, client);
+        return contestant(
+                kind,
+                client,
+                zones -> kind.start(
+                        dir.toAbsolutePath(),
+                        ownFlush,
+                        isSecure(),
+                        zones == null ? Placement.LOOPBACK : zones.placement(),
+                        await));
     }
 
     /** Starts RingMQ with more keys, as another checkout has built it, or this one if that is null. */
@@ -136,17 +193,19 @@ final class MeasureOptions {
                 .resolve("ringmq-" + ownFlush.word() + "-" + await.clock().millis());
         System.out.println("starting ringmq of " + build.home() + ", flush " + ownFlush.word()
                 + (keys.isEmpty() ? "" : ", " + keys));
-        ClusterSpec spec = RingSystem.spec(own, ownFlush, secure).withBrokerKeys(keys);
-        RingSystem system = RingSystem.start(client == LoadClientKind.GRPC ? spec.withGrpc() : spec, build, await);
-        return contestant(system, SystemKind.RINGMQ, client);
+        ClusterSpec spec = RingSystem.spec(own, ownFlush, isSecure());
+        return contestant(SystemKind.RINGMQ, client, zones -> {
+            ClusterSpec keyed = zones == null ? spec.withBrokerKeys(keys) : Deployed.ring(spec, keys, zones);
+            return RingSystem.start(client == LoadClientKind.GRPC ? keyed.withGrpc() : keyed, build, await);
+        });
     }
 
     /** Starts RingMQ in another shape. */
     Contestant startRing(LoadClientKind client, UnaryOperator<ClusterSpec> shape) {
         Path own = dir.toAbsolutePath()
                 .resolve("ringmq-" + flush() + "-" + await.clock().millis());
-        RingSystem system = RingSystem.start(shape.apply(RingSystem.spec(own, flush, secure)), await);
-        return contestant(system, SystemKind.RINGMQ, client);
+        ClusterSpec spec = shape.apply(RingSystem.spec(own, flush, secure));
+        return contestant(SystemKind.RINGMQ, client, zones -> RingSystem.start(spec, await));
     }
 
     /** Starts RingMQ such that {@link #beside} can have others take turns on the same cluster. */
@@ -160,9 +219,18 @@ final class MeasureOptions {
         return other.beside(cluster.shared(topicAttributes), client);
     }
 
-    private Contestant contestant(BenchSystem system, SystemKind kind, LoadClientKind client) {
-        return Contestant.of(
-                system, kind.label(), client, new Contestant.Setup(distribution, dir.toAbsolutePath(), await));
+    private Contestant contestant(
+            SystemKind kind, LoadClientKind client, Function<@Nullable ZoneNetwork, BenchSystem> start) {
+        ZoneNetwork zones = deployed ? ZoneNetwork.start(distribution.home(), await) : null;
+        try {
+            Contestant.Setup setup = new Contestant.Setup(distribution, dir.toAbsolutePath(), await, zones);
+            return Contestant.of(start.apply(zones), kind.label(), client, setup);
+        } catch (RuntimeException e) {
+            if (zones != null) {
+                zones.close();
+            }
+            throw e;
+        }
     }
 
     /** Begins a run: its facts are the first line it adds to the results. */
@@ -175,6 +243,6 @@ final class MeasureOptions {
         }
         Result facts =
                 MachineFacts.ofRun(await.clock(), distribution.home(), "scripts/bench " + String.join(" ", words));
-        return new Recorder(results.file(), facts);
+        return new Recorder(results.file(), facts, deployed ? Result.DEPLOYED : secure ? Result.SECURE : "");
     }
 }

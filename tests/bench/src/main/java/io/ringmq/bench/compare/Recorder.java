@@ -13,9 +13,11 @@ import java.util.function.Consumer;
 final class Recorder implements Consumer<Result> {
     private final ResultFile file;
     private final String run;
+    private final String setup;
 
-    /** Begins with the facts of the run. */
-    Recorder(ResultFile file, Result facts) {
+    /** Begins with the facts of the run; {@code setup} is the value of {@link Result#SETUP}, or empty. */
+    Recorder(ResultFile file, Result facts, String setup) {
+        this.setup = setup;
         this.file = file;
         this.run = facts.label("run");
         file.accept(facts);
@@ -26,6 +28,9 @@ final class Recorder implements Consumer<Result> {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("run", run);
         labels.put("flush", flush);
+        if (!setup.isEmpty()) {
+            labels.put(Result.SETUP, setup);
+        }
         return labels;
     }
 

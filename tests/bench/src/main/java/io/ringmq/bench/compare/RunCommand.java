@@ -1,5 +1,6 @@
 package io.ringmq.bench.compare;
 
+import io.ringmq.bench.report.DeployedSection;
 import io.ringmq.bench.report.Result;
 import io.ringmq.bench.report.ResultSections;
 import io.ringmq.bench.system.SystemKind;
@@ -7,7 +8,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,15 +43,29 @@ public final class RunCommand implements Callable<Integer> {
     @Option(names = "--runs", defaultValue = "3", description = "measured windows (${DEFAULT-VALUE})")
     private int runs;
 
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "a key of the brokers, if --system is ringmq; repeatable")
+    private Map<String, String> keys = new TreeMap<>();
+
     @Mixin
     private MeasureOptions options = new MeasureOptions();
 
     @Override
     public Integer call() {
-        Recorder recorder = options.record();
         LoadClientKind chosen = client == null ? LoadClientKind.of(system, system) : client;
+        options.requireSecurable(system);
+        workloads = options.workloads(workloads);
+        options.requireDeployable(workloads, chosen);
+        if (!keys.isEmpty() && system != SystemKind.RINGMQ) {
+            throw new IllegalArgumentException("--set is for --system ringmq");
+        }
+        Recorder recorder = options.record();
         List<Result> windows = new ArrayList<>();
-        try (Contestant alone = options.start(system, chosen)) {
+        try (Contestant alone = keys.isEmpty()
+                ? options.start(system, chosen)
+                : options.startBuild(chosen, options.flushMode(), null, keys)) {
             recorder.accept(alone.facts(recorder.run(), options.flush()));
             for (Workload workload : workloads) {
                 LoadPlan plan = options.plan();
@@ -65,13 +82,20 @@ public final class RunCommand implements Callable<Integer> {
             }
         }
         System.out.println();
-        System.out.println(new ResultSections(windows).alone());
+        String deployed = new DeployedSection(windows).text();
+        System.out.println(deployed.isEmpty() ? new ResultSections(windows).alone() : deployed);
         return 0;
     }
 
     private Map<String, String> labels(Recorder recorder, Workload workload) {
         Map<String, String> labels = new LinkedHashMap<>(recorder.labels(options.flush()));
         labels.put("workload", workload.label());
+        if (!keys.isEmpty()) {
+            labels.put(
+                    "axis",
+                    new TreeMap<>(keys)
+                            .entrySet().stream().map(Object::toString).collect(Collectors.joining(" ")));
+        }
         return labels;
     }
 

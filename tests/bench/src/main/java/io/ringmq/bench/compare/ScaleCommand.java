@@ -48,6 +48,7 @@ public final class ScaleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        options.requireLoopback();
         int[] sizes = Arrays.stream((values.isEmpty() ? axis.defaultValues() : values).split(","))
                 .mapToInt(Integer::parseInt)
                 .toArray();

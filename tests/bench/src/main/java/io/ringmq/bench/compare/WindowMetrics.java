@@ -1,6 +1,7 @@
 package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.Metric;
+import io.ringmq.bench.zone.Traffic;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.ResidentMemory;
 import java.util.Collection;
@@ -21,6 +22,8 @@ final class WindowMetrics {
             Metric.MAX_US,
             Metric.ACK_P50_US,
             Metric.ACK_P99_US,
+            Metric.DELIVERY_P50_US,
+            Metric.DELIVERY_P99_US,
             Metric.ERRORS);
 
     private WindowMetrics() {}
@@ -52,6 +55,30 @@ final class WindowMetrics {
         metrics.put(Metric.CLIENT_CORES.field(), clientUs / cpuWindowUs);
         metrics.put(
                 Metric.OTHER_CORES.field(), Math.max(0, cpu.machineUs() - cpu.brokersUs() - clientUs) / cpuWindowUs);
+        return metrics;
+    }
+
+    /**
+     * The metrics of a window across zones.
+     *
+     * @param sizeBytes of a body
+     */
+    static Map<String, Double> of(Event end, CpuSample cpu, Traffic traffic, int sizeBytes) {
+        Map<String, Double> metrics = of(end, new CpuSample(cpu.brokersUs(), cpu.machineUs() - traffic.networkCpuUs()));
+        // An open loop counts a message once for each group that receives it.
+        double writtenBytes =
+                (double) end.number(end.fields().containsKey("written") ? "written" : "messages") * sizeBytes;
+        if (writtenBytes > 0) {
+            metrics.put(Metric.PRODUCER_BYTES.field(), traffic.producerBytes() / writtenBytes);
+            metrics.put(Metric.REPLICATION_BYTES.field(), traffic.replicationBytes() / writtenBytes);
+            metrics.put(Metric.CONSUMER_BYTES.field(), traffic.consumerBytes() / writtenBytes);
+            metrics.put(Metric.ZONE_BYTES.field(), traffic.bytes() / writtenBytes);
+        }
+        metrics.put(Metric.ROUND_TRIP_P50_US.field(), (double)
+                traffic.roundTripsUs().getValueAtPercentile(50));
+        metrics.put(Metric.ROUND_TRIP_P99_US.field(), (double)
+                traffic.roundTripsUs().getValueAtPercentile(99));
+        metrics.put(Metric.NETWORK_CORES.field(), (double) traffic.networkCpuUs() / end.number("elapsedUs"));
         return metrics;
     }
 

@@ -1,5 +1,7 @@
 package io.ringmq.bench.compare;
 
+import io.ringmq.bench.zone.Traffic;
+import io.ringmq.bench.zone.ZoneNetwork;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.EventProcess;
@@ -36,7 +38,8 @@ final class WindowedLoad implements AutoCloseable {
         List<String> arguments = new ArrayList<>(
                 plan.arguments(contestant.client(), contestant.system().address(), topic, workload));
         arguments.add("--pause-on-stdin");
-        WindowWatch watch = new WindowWatch(contestant.system().brokerPids());
+        WindowWatch watch = new WindowWatch(
+                contestant.system().brokerPids(), contestant.setup().zones(), plan.sizeBytes());
         WindowedLoad load = new WindowedLoad(contestant, plan, watch, contestant.load(arguments, watch::hear));
         load.awaitReady();
         return load;
@@ -103,20 +106,25 @@ final class WindowedLoad implements AutoCloseable {
      */
     private static final class WindowWatch {
         private final List<Long> brokerPids;
+        private final @Nullable ZoneNetwork zones;
+        private final int sizeBytes;
         private final AtomicInteger ready = new AtomicInteger();
         private final List<Window> windows = new ArrayList<>();
         private @Nullable CpuSample atStart;
         private @Nullable CpuSample atEnd;
+        private @Nullable Traffic traffic;
 
-        WindowWatch(List<Long> brokerPids) {
+        WindowWatch(List<Long> brokerPids, @Nullable ZoneNetwork zones, int sizeBytes) {
             this.brokerPids = List.copyOf(brokerPids);
+            this.zones = zones;
+            this.sizeBytes = sizeBytes;
         }
 
         synchronized void hear(Event event) {
             switch (event.kind()) {
                 case "ready" -> ready.incrementAndGet();
-                case "window-start" -> atStart = CpuSample.now(brokerPids);
-                case "window-measured" -> atEnd = CpuSample.now(brokerPids);
+                case "window-start" -> atStart = sample();
+                case "window-measured" -> atEnd = sample();
                 case "window-end" -> end(event);
                 case "failed" -> System.out.println("    first error: " + event.fields());
                 default -> {
@@ -125,11 +133,19 @@ final class WindowedLoad implements AutoCloseable {
             }
         }
 
+        private CpuSample sample() {
+            traffic = zones == null ? null : zones.take();
+            return CpuSample.now(brokerPids);
+        }
+
         private void end(Event event) {
             if (atStart == null || atEnd == null) {
                 throw new IllegalStateException("a window ended that did not start, or was not measured: " + event);
             }
-            windows.add(new Window(event, WindowMetrics.of(event, atEnd.since(atStart))));
+            CpuSample cpu = atEnd.since(atStart);
+            windows.add(new Window(
+                    event,
+                    traffic == null ? WindowMetrics.of(event, cpu) : WindowMetrics.of(event, cpu, traffic, sizeBytes)));
             atStart = null;
             atEnd = null;
         }

@@ -53,7 +53,7 @@ final class ComparisonSections {
     }
 
     /** The value of the axis on the first or second side; the axis is {@code name=first:second}. */
-    private static String axisValue(Comparison comparison, int side) {
+    static String axisValue(Comparison comparison, int side) {
         String axis = comparison.key().axis();
         String[] values = axis.substring(axis.indexOf('=') + 1).split(":");
         return axis.isEmpty() || side >= values.length

@@ -14,12 +14,25 @@ public enum Metric {
     MAX_US("maxUs", "max ms", 1000, 1),
     ACK_P50_US("ackP50Us", "ack p50 ms", 1000, 2),
     ACK_P99_US("ackP99Us", "ack p99 ms", 1000, 2),
+    /** From a send to its arrival at a consumer. */
+    DELIVERY_P50_US("deliveryP50Us", "delivery p50 ms", 1000, 2),
+    DELIVERY_P99_US("deliveryP99Us", "delivery p99 ms", 1000, 2),
+    /** Bytes between zones for each byte of body that was written: this and the next three. */
+    PRODUCER_BYTES("producerBytesPerByte", "producers B/B", 1, 2),
+    REPLICATION_BYTES("replicationBytesPerByte", "replication B/B", 1, 2),
+    CONSUMER_BYTES("consumerBytesPerByte", "consumers B/B", 1, 2),
+    ZONE_BYTES("zoneBytesPerByte", "between zones B/B", 1, 2),
+    /** Of pings from one node to another, under the load. */
+    ROUND_TRIP_P50_US("roundTripP50Us", "round trip p50 ms", 1000, 2),
+    ROUND_TRIP_P99_US("roundTripP99Us", "round trip p99 ms", 1000, 2),
     /** Of all broker processes together, by acknowledged message. */
     BROKER_CPU_US("brokerCpuUsPerMessage", "broker CPU us/msg", 1, 1),
     CLIENT_CPU_US("clientCpuUsPerMessage", "client CPU us/msg", 1, 1),
     BROKER_CORES("brokerCores", "broker cores", 1, 2),
     CLIENT_CORES("clientCores", "client cores", 1, 2),
-    /** Busy cores that are neither the brokers nor the client. */
+    /** Of the delay between zones. */
+    NETWORK_CORES("networkCores", "network cores", 1, 2),
+    /** Busy cores that are neither the brokers, the client nor the network. */
     OTHER_CORES("otherCores", "other cores", 1, 2),
     ERRORS("errors", "errors", 1, 0),
     /** Longest time in which no thread got an acknowledgement. */
@@ -68,6 +81,7 @@ public enum Metric {
     public boolean isCompared() {
         return switch (this) {
             case CLIENT_CORES, OTHER_CORES, ERRORS, ACKED, LOST, DUPLICATED, FAILED, RSS_FILE_MIB -> false;
+            case ROUND_TRIP_P50_US, ROUND_TRIP_P99_US, NETWORK_CORES -> false;
             default -> true;
         };
     }

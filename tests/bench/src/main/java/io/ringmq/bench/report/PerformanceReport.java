@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that is generated from results. The same results give the same text.
@@ -17,7 +18,7 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
     private static final String NOTHING = "Not measured yet.";
 
     static PerformanceReport of(List<Result> measured) {
-        Results results = new Results(measured);
+        Results results = new Results(measured).with(Result.SETUP, "");
         List<Comparison> all = Comparison.newest(results);
         List<Comparison> cold = all.stream()
                 .filter(c -> c.key().workload().equals("cold") && c.key().axis().isEmpty())
@@ -29,21 +30,31 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
                 all.stream().filter(c -> !c.key().axis().isEmpty()).toList();
         Map<String, String> plots = plots(peers);
         Map<String, String> sections = new LinkedHashMap<>();
+        sections.put("deployed", new DeployedSection(measured).text());
         sections.put("targets", targets(peers));
         sections.put("plots", images(plots));
         ResultSections plain = new ResultSections(measured);
         sections.put("cold", ComparisonSections.byWindow(cold));
         sections.put("comparisons", ComparisonSections.byWorkload(peers));
+        sections.put("secure", secured(new Results(measured).with(Result.SETUP, Result.SECURE)));
         sections.put("scale", ComparisonSections.byWorkload(scale));
-        sections.put("alone", plain.alone());
+        sections.put("alone", new ResultSections(results.all()).alone());
         sections.put("raw", plain.raw());
         sections.put("floor", ComparisonSections.floor(peers, results));
         sections.put("jmh", plain.jmh());
         sections.put("warmups", plain.warmups());
         sections.put("systems", plain.systems());
-        sections.put("runs", plain.runs(all));
+        sections.put(
+                "runs",
+                plain.runs(Stream.of("", Result.SECURE, Result.DEPLOYED)
+                        .flatMap(setup -> Comparison.newest(new Results(measured).with(Result.SETUP, setup)).stream())
+                        .toList()));
         sections.replaceAll((name, text) -> text.isEmpty() ? NOTHING : text);
         return new PerformanceReport(sections, plots);
+    }
+
+    private static String secured(Results results) {
+        return ComparisonSections.byWorkload(Comparison.newest(results)) + new ResultSections(results.all()).alone();
     }
 
     private static String targets(List<Comparison> comparisons) {

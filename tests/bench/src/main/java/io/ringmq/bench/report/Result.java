@@ -34,6 +34,12 @@ import org.jspecify.annotations.Nullable;
  * @param values the numbers, in the order they are written; written with {@value #DIGITS} significant digits
  */
 public record Result(String type, Map<String, String> labels, Map<String, Double> values) {
+    /** The label that keeps configurations apart. Results in plain text on loopback do not have it. */
+    public static final String SETUP = "setup";
+
+    public static final String SECURE = "secure";
+    public static final String DEPLOYED = "deployed";
+
     private static final int DIGITS = 9;
     private static final String TYPE = "type";
     private static final JsonFactory JSON = new JsonFactory();

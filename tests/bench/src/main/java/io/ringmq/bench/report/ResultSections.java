@@ -73,7 +73,7 @@ public final class ResultSections {
         return results.ofType("window").with("side", "");
     }
 
-    private static String measurement(Result window) {
+    static String measurement(Result window) {
         String axis = window.label("axis").isEmpty() ? "" : ", " + window.label("axis");
         return window.label("system") + " (" + window.label("client") + "), " + window.label("workload") + ", "
                 + Numbers.plain(window.value("sizeBytes").orElse(0)) + " B, flush " + window.label("flush") + axis;
@@ -142,7 +142,10 @@ public final class ResultSections {
     /** Versions and flags of each system and flush mode, as it was started last. */
     String systems() {
         Map<String, Result> last = new TreeMap<>();
-        results.ofType("system").all().forEach(r -> last.put(r.label("system") + ", flush " + r.label("flush"), r));
+        results.ofType("system")
+                .all()
+                .forEach(r -> last.put(
+                        (r.label("system") + ", flush " + r.label("flush") + " " + r.label(Result.SETUP)).strip(), r));
         return Table.of(
                         last.entrySet(),
                         (system, row) -> row.cell("system", system.getKey())

@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.Placement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -16,8 +17,9 @@ import java.util.stream.IntStream;
  * </pre>
  *
  * @param dir of the system
+ * @param placement off loopback, each node is a zone, and consumers read from the replica of theirs
  */
-record KafkaConfig(Path dir, int basePort, FlushMode flush) {
+record KafkaConfig(Path dir, int basePort, FlushMode flush, Placement placement) {
     private static final int CONTROLLER = 10;
 
     static List<Integer> ports(int basePort) {
@@ -33,7 +35,7 @@ record KafkaConfig(Path dir, int basePort, FlushMode flush) {
 
     /** What clients call bootstrap.servers. */
     String bootstrapServers() {
-        return joined(node -> "127.0.0.1:" + clientPort(node));
+        return joined(node -> placement.hostOf(node) + ":" + clientPort(node));
     }
 
     Path file(int node) {
@@ -42,13 +44,12 @@ record KafkaConfig(Path dir, int basePort, FlushMode flush) {
 
     /** The server.properties of a node. */
     String server(int node) {
-        int controllerPort = basePort + CONTROLLER + node;
-        String listener = "PLAINTEXT://127.0.0.1:" + clientPort(node);
+        String listener = "PLAINTEXT://" + placement.hostOf(node) + ":" + clientPort(node);
         String properties = """
                 process.roles=broker,controller
                 node.id=%d
                 controller.quorum.voters=%s
-                listeners=%s,CONTROLLER://127.0.0.1:%d
+                listeners=%s,CONTROLLER://%s
                 advertised.listeners=%s
                 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
                 controller.listener.names=CONTROLLER
@@ -67,12 +68,23 @@ record KafkaConfig(Path dir, int basePort, FlushMode flush) {
                 log.retention.hours=24
                 """.formatted(
                         node + 1,
-                        joined(n -> (n + 1) + "@127.0.0.1:" + (basePort + CONTROLLER + n)),
+                        joined(n -> (n + 1) + "@" + controllerAddress(n)),
                         listener,
-                        controllerPort,
+                        controllerAddress(node),
                         listener,
                         PeerSystem.dataDir(dir).resolve(PeerSystem.nodeName(node)));
-        return flush == FlushMode.SYNC ? properties + "log.flush.interval.messages=1\n" : properties;
+        return properties + (flush == FlushMode.SYNC ? "log.flush.interval.messages=1\n" : "") + rack(node);
+    }
+
+    private String rack(int node) {
+        return placement.equals(Placement.LOOPBACK) ? "" : """
+                broker.rack=%s
+                replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+                """.formatted(PeerSystem.nodeName(node));
+    }
+
+    private String controllerAddress(int node) {
+        return placement.hostOf(node) + ":" + (basePort + CONTROLLER + node);
     }
 
     Path loggingFile() {

@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.AwaitException;
@@ -27,9 +28,9 @@ final class KafkaPeer extends ClientManagedPeer {
     private final KafkaConfig config;
     private final @Nullable KafkaSecurity security;
 
-    KafkaPeer(Path dir, FlushMode flush, boolean secure, Distribution distribution, Await await) {
+    KafkaPeer(Path dir, FlushMode flush, boolean secure, Placement placement, Distribution distribution, Await await) {
         super(dir, distribution, await);
-        this.config = new KafkaConfig(dir, Ports.freeBase(KafkaConfig::ports), flush);
+        this.config = new KafkaConfig(dir, Ports.freeBase(KafkaConfig::ports), flush, placement);
         this.security = secure ? new KafkaSecurity(dir) : null;
     }
 

@@ -1,6 +1,7 @@
 package io.ringmq.bench.system;
 
 import io.ringmq.cluster.Certificates;
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Daemon;
 import io.ringmq.cluster.process.Directory;
@@ -35,9 +36,11 @@ final class PeerSystem implements BenchSystem {
     private final Peer peer;
     private final Path dir;
     private final FlushMode flush;
+    private final Placement placement;
     private final Await await;
 
-    private PeerSystem(Peer peer, Path dir, FlushMode flush, Await await) {
+    private PeerSystem(Peer peer, Path dir, FlushMode flush, Placement placement, Await await) {
+        this.placement = placement;
         this.peer = peer;
         this.dir = dir;
         this.flush = flush;
@@ -50,8 +53,8 @@ final class PeerSystem implements BenchSystem {
      * @param dir holds data, configuration, output and process ids; new
      * @throws io.ringmq.cluster.process.AwaitException with the end of a log if it does not start
      */
-    static PeerSystem start(Peer peer, Path dir, FlushMode flush, Await await) {
-        PeerSystem system = new PeerSystem(peer, dir, flush, await);
+    static PeerSystem start(Peer peer, Path dir, FlushMode flush, Placement placement, Await await) {
+        PeerSystem system = new PeerSystem(peer, dir, flush, placement, await);
         Runtime.getRuntime().addShutdownHook(new Thread(system::killAll));
         boolean whole = false;
         try {
@@ -111,8 +114,15 @@ final class PeerSystem implements BenchSystem {
 
     private void start(List<Peer.Server> servers) {
         Map<Peer.Server, Daemon.Starting> starting = new LinkedHashMap<>();
-        servers.forEach(server -> starting.put(server, daemon(server.name()).start(server.command())));
+        servers.forEach(server -> starting.put(server, daemon(server.name()).start(command(server))));
         starting.forEach((server, process) -> process.awaitReady(server.readyLine(), START_TIMEOUT, await));
+    }
+
+    private List<String> command(Peer.Server server) {
+        boolean isNode =
+                IntStream.range(0, NODES).mapToObj(PeerSystem::nodeName).anyMatch(server.name()::equals);
+        List<String> launcher = isNode ? placement.launcherOf(server.name()) : List.of();
+        return Stream.concat(launcher.stream(), server.command().stream()).toList();
     }
 
     @Override
@@ -180,7 +190,7 @@ final class PeerSystem implements BenchSystem {
                     .filter(s -> s.name().equals(nodeName(node)))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("no node " + node));
-            daemon.start(server.command()).awaitReady(server.readyLine(), START_TIMEOUT, await);
+            daemon.start(command(server)).awaitReady(server.readyLine(), START_TIMEOUT, await);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.apache.ApacheLayout;
 import io.ringmq.cluster.apache.ApacheMode;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * @param dir of the system
  * @param replication one of RocketMQ's kinds; the brokers behind a proxy are in controller mode
  */
-record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode flush) {
+record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode flush, Placement placement) {
     private static final int PROXY_GRPC = 52;
     private static final int PROXY_REMOTING = 53;
 
@@ -34,7 +35,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
 
     ApacheLayout layout() {
         return new ApacheLayout(
-                isDLedger() ? ApacheMode.DLEDGER : ApacheMode.CONTROLLER, PeerSystem.dataDir(dir), basePort);
+                isDLedger() ? ApacheMode.DLEDGER : ApacheMode.CONTROLLER, PeerSystem.dataDir(dir), basePort, placement);
     }
 
     boolean isDLedger() {

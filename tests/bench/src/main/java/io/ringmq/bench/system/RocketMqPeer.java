@@ -1,6 +1,7 @@
 package io.ringmq.bench.system;
 
 import io.ringmq.cluster.ClusterView;
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.apache.ApacheLayout;
 import io.ringmq.cluster.process.Await;
@@ -39,10 +40,16 @@ final class RocketMqPeer implements Peer {
     private final @Nullable RocketMqSecurity security;
     private final ClusterView view;
 
-    RocketMqPeer(SystemKind replication, Path dir, FlushMode flush, boolean secure, Distribution distribution) {
+    RocketMqPeer(
+            SystemKind replication,
+            Path dir,
+            FlushMode flush,
+            boolean secure,
+            Placement placement,
+            Distribution distribution) {
         this.distribution = distribution;
-        int basePort = Ports.freeBase(base -> new RocketMqConfig(dir, base, replication, flush).ports());
-        this.config = new RocketMqConfig(dir, basePort, replication, flush);
+        int basePort = Ports.freeBase(base -> new RocketMqConfig(dir, base, replication, flush, placement).ports());
+        this.config = new RocketMqConfig(dir, basePort, replication, flush, placement);
         this.layout = config.layout();
         this.security = secure ? new RocketMqSecurity(dir, layout) : null;
         this.view = security == null ? new ClusterView(layout.namesrvAddress()) : security.view();

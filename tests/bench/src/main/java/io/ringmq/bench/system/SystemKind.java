@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ public enum SystemKind {
     public void requireSecurable() {
         if (this != RINGMQ && this != ROCKETMQ_CONTROLLER && this != KAFKA) {
             throw new IllegalArgumentException(
-                    "--secure is for ringmq, rocketmq-controller and kafka; leave it out for " + label());
+                    "--secure is for ringmq, rocketmq-controller and kafka, as is --deployed; leave it out for "
+                            + label());
         }
     }
 
@@ -59,11 +61,12 @@ public enum SystemKind {
      *
      * @param dir the system gets a new directory below it, named after itself and the time
      * @param secure whether it has TLS and access control
+     * @param placement of a system that can be secured; the others run on loopback
      * @throws IllegalArgumentException if the system does not have the flush mode, or cannot be secured
      * @throws IllegalStateException if its software is not there; the message says how to get it
      * @throws io.ringmq.cluster.process.AwaitException with the end of a log if it does not start
      */
-    public BenchSystem start(Path dir, FlushMode flush, boolean secure, Await await) {
+    public BenchSystem start(Path dir, FlushMode flush, boolean secure, Placement placement, Await await) {
         if (secure) {
             requireSecurable();
         }
@@ -75,12 +78,13 @@ public enum SystemKind {
                         label() + "-" + flush.word() + "-" + await.clock().millis())
                 .toAbsolutePath();
         Distribution build = Distribution.fromSystemProperty();
-        Function<Peer, BenchSystem> start = peer -> PeerSystem.start(peer, systemDir, flush, await);
+        Function<Peer, BenchSystem> start = peer -> PeerSystem.start(peer, systemDir, flush, placement, await);
         return switch (this) {
-            case RINGMQ -> RingSystem.start(RingSystem.spec(systemDir, flush, secure), await);
+            case RINGMQ ->
+                RingSystem.start(RingSystem.spec(systemDir, flush, secure).withPlacement(placement), await);
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER, ROCKETMQ_PROXY ->
-                start.apply(new RocketMqPeer(this, systemDir, flush, secure, build));
-            case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, secure, build, await));
+                start.apply(new RocketMqPeer(this, systemDir, flush, secure, placement, build));
+            case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, secure, placement, build, await));
             case ETCD -> start.apply(new EtcdPeer(systemDir));
             case NATS -> start.apply(new NatsPeer(systemDir, build, await));
         };

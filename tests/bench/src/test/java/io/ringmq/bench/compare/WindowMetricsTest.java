@@ -3,8 +3,10 @@ package io.ringmq.bench.compare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ringmq.bench.zone.Traffic;
 import io.ringmq.cluster.process.Event;
 import java.util.Map;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class WindowMetricsTest {
@@ -49,6 +51,20 @@ class WindowMetricsTest {
         assertEquals(0.25, metrics.get("brokerCores"));
         assertEquals(0.25, metrics.get("otherCores"));
         assertFalse(metrics.containsKey("p50Us"));
+    }
+
+    @Test
+    void bytesBetweenZonesAreByByteWrittenAndTheNetworkIsNobodysCost() {
+        Event end = event("messages", "3000", "written", "1000", "elapsedUs", "1000000", "clientCpuUs", "0");
+        Traffic traffic = new Traffic(50_000, 200_000, 150_000, 100_000, new Histogram(3));
+        Map<String, Double> metrics = WindowMetrics.of(end, new CpuSample(500_000, 800_000), traffic, 100);
+        assertEquals(0.5, metrics.get("producerBytesPerByte"));
+        assertEquals(2.0, metrics.get("replicationBytesPerByte"));
+        assertEquals(1.5, metrics.get("consumerBytesPerByte"));
+        assertEquals(4.0, metrics.get("zoneBytesPerByte"));
+        assertEquals(0.5, metrics.get("brokerCores"));
+        assertEquals(0.1, metrics.get("networkCores"));
+        assertEquals(0.2, metrics.get("otherCores"));
     }
 
     private static Event event(String... fields) {

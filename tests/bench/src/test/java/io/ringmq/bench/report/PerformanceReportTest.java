@@ -170,6 +170,24 @@ class PerformanceReportTest {
         assertFalse(svg.file().contains("\r"), "line ends are the same everywhere");
     }
 
+    @Test
+    void deployedResultsHaveTheirOwnTablesAndReplaceNoOthers() {
+        pair("r1", "kafka", 0, 4.5);
+        Map<String, String> labels = labels("r2", "kafka", "w2");
+        labels.put("setup", "deployed");
+        results.add(new Result("pair", labels, Map.of("sizeBytes", 1024.0, "messagesPerSecond", 2.0)));
+        for (String side : List.of("a", "b")) {
+            for (double bytes : List.of(1.0, 2.0, 4.0)) {
+                results.add(new Result("window", labels, Map.of("zoneBytesPerByte", bytes)).withLabel("side", side));
+            }
+        }
+        String deployed = PerformanceReport.of(results).sections().getOrDefault("deployed", "");
+
+        assertTrue(deployed.contains("**2.00x**") && deployed.contains("| 2.00 (1.00..4.00) |"), deployed);
+        assertFalse(deployed.contains("4.50x"), deployed);
+        assertTrue(targets().contains("**4.50x**"), targets());
+    }
+
     private String targets() {
         return PerformanceReport.of(results).sections().getOrDefault("targets", "");
     }

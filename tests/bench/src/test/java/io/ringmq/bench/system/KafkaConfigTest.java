@@ -3,6 +3,7 @@ package io.ringmq.bench.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.ringmq.cluster.Placement;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -12,8 +13,9 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
 class KafkaConfigTest {
-    private final KafkaConfig async = new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.ASYNC);
-    private final KafkaConfig sync = new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC);
+    private final KafkaConfig async =
+            new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.ASYNC, Placement.LOOPBACK);
+    private final KafkaConfig sync = new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, Placement.LOOPBACK);
 
     @Test
     void everyPortIsInTheLayoutOnce() throws IOException {
@@ -41,6 +43,16 @@ class KafkaConfigTest {
         String key = "log.flush.interval.messages";
         assertEquals("1", properties(sync, 0).getProperty(key));
         assertEquals("default", properties(async, 0).getProperty(key, "default"));
+    }
+
+    @Test
+    void nodesInZonesServeConsumersOfTheirRack() throws IOException {
+        Placement zones = new Placement("10.0.3.1", List.of("10.0.0.1", "10.0.1.1", "10.0.2.1"), "");
+        Properties node = properties(new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, zones), 1);
+
+        assertEquals("PLAINTEXT://10.0.1.1:20001,CONTROLLER://10.0.1.1:20011", node.getProperty("listeners"));
+        assertEquals("n1", node.getProperty("broker.rack"));
+        assertEquals("none", properties(sync, 1).getProperty("replica.selector.class", "none"));
     }
 
     private static Properties properties(KafkaConfig config, int node) throws IOException {

@@ -3,6 +3,7 @@ package io.ringmq.bench.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ringmq.cluster.Placement;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -14,9 +15,9 @@ class RocketMqConfigTest {
     private static final Path DIR = Path.of("/run/rocketmq");
 
     private final RocketMqConfig dLedger =
-            new RocketMqConfig(DIR, 20_000, SystemKind.ROCKETMQ_DLEDGER, FlushMode.ASYNC);
+            new RocketMqConfig(DIR, 20_000, SystemKind.ROCKETMQ_DLEDGER, FlushMode.ASYNC, Placement.LOOPBACK);
     private final RocketMqConfig controller =
-            new RocketMqConfig(DIR, 20_000, SystemKind.ROCKETMQ_CONTROLLER, FlushMode.SYNC);
+            new RocketMqConfig(DIR, 20_000, SystemKind.ROCKETMQ_CONTROLLER, FlushMode.SYNC, Placement.LOOPBACK);
 
     @Test
     void everyPortIsInTheLayoutOnce() throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.process.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class SystemKindTest {
         Await await = new Await(Clock.systemUTC());
         assertThrows(
                 IllegalArgumentException.class,
-                () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, false, await));
+                () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, false, Placement.LOOPBACK, await));
         assertFalse(Files.exists(dir.resolve("rocketmq-dledger-sync")));
     }
 
@@ -45,7 +46,10 @@ class SystemKindTest {
     void aSystemThatCannotBeSecuredIsNotMeasuredOpen(@TempDir Path dir) {
         Await await = new Await(Clock.systemUTC());
         IllegalArgumentException e = assertThrows(
-                IllegalArgumentException.class, () -> SystemKind.NATS.start(dir, FlushMode.ASYNC, true, await));
-        assertEquals("--secure is for ringmq, rocketmq-controller and kafka; leave it out for nats", e.getMessage());
+                IllegalArgumentException.class,
+                () -> SystemKind.NATS.start(dir, FlushMode.ASYNC, true, Placement.LOOPBACK, await));
+        assertEquals(
+                "--secure is for ringmq, rocketmq-controller and kafka, as is --deployed; leave it out for nats",
+                e.getMessage());
     }
 }

@@ -1,5 +1,6 @@
 package io.ringmq.cluster.apache;
 
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.Ports;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,8 +23,9 @@ import java.util.stream.Stream;
  * </pre>
  *
  * @param dataDir has a directory for each process
+ * @param placement the addresses of the processes
  */
-public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
+public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort, Placement placement) {
     public static final String CLUSTER = "DefaultCluster";
     public static final String NAMESERVER = "namesrv";
     public static final String NAMESERVER_MAIN = "org.apache.rocketmq.namesrv.NamesrvStartup";
@@ -37,6 +39,11 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
     private static final int CLIENTS = 2;
     private static final int HA = 3;
     private static final int DLEDGER = 4;
+
+    /** Everything on loopback. */
+    public ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
+        this(mode, dataDir, basePort, Placement.LOOPBACK);
+    }
 
     /** A layout whose ports are free. */
     public static ApacheLayout free(ApacheMode mode, Path dataDir) {
@@ -64,11 +71,11 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
     }
 
     public String namesrvAddress() {
-        return "127.0.0.1:" + (basePort + NAMESRV);
+        return placement.namesrvHost() + ":" + (basePort + NAMESRV);
     }
 
     public String brokerAddress(int node) {
-        return "127.0.0.1:" + port(node, CLIENTS);
+        return placement.hostOf(node) + ":" + port(node, CLIENTS);
     }
 
     /** The node that serves clients at an address. */
@@ -86,8 +93,8 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
     public String nameserverSettings() {
         String settings = """
                 listenPort=%d
-                bindAddress=127.0.0.1
-                """.formatted(basePort + NAMESRV);
+                bindAddress=%s
+                """.formatted(basePort + NAMESRV, placement.namesrvHost());
         if (mode != ApacheMode.CONTROLLER) {
             return settings;
         }
@@ -103,15 +110,16 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
 
     /** Lines of a broker's properties file. A later line for the same key replaces one of these. */
     public String brokerSettings(int node) {
+        String host = placement.hostOf(node);
         Path store = dataDir.resolve(nodeName(node)).resolve("store");
         return """
                 brokerClusterName=%s
                 brokerName=%s
                 listenPort=%d
                 haListenPort=%d
-                bindAddress=127.0.0.1
-                brokerIP1=127.0.0.1
-                brokerIP2=127.0.0.1
+                bindAddress=%s
+                brokerIP1=%s
+                brokerIP2=%s
                 namesrvAddr=%s
                 storePathRootDir=%s
                 storePathCommitLog=%s
@@ -120,6 +128,9 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
                                 brokerName(),
                                 port(node, CLIENTS),
                                 port(node, HA),
+                                host,
+                                host,
+                                host,
                                 namesrvAddress(),
                                 store,
                                 store.resolve("commitlog"))
@@ -146,12 +157,12 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort) {
     }
 
     private String dLedgerPeers() {
-        return nodes().mapToObj(node -> nodeName(node) + "-127.0.0.1:" + port(node, DLEDGER))
+        return nodes().mapToObj(node -> nodeName(node) + "-" + placement.hostOf(node) + ":" + port(node, DLEDGER))
                 .collect(Collectors.joining(";"));
     }
 
     private String controllerAddress() {
-        return "127.0.0.1:" + (basePort + CONTROLLER);
+        return placement.namesrvHost() + ":" + (basePort + CONTROLLER);
     }
 
     private int port(int node, int offset) {

@@ -2,31 +2,59 @@ package io.ringmq.bench.load.body;
 
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Where bodies of one size come from: slices of random bytes, so that nothing on the way can compress them. */
+/** Where bodies of one size come from: a pool that all senders go through together, so that neighbours share no bytes. */
 public final class Bodies {
     /** Far more than a compressor looks back at, little enough to stay in a processor's cache. */
-    private static final int POOL_BYTES = 1 << 20;
+    private static final int RANDOM_POOL_BYTES = 1 << 20;
+
+    /** More than the window of Zstandard at its usual levels: no event is seen twice. */
+    private static final int JSON_POOL_BYTES = 8 << 20;
+
+    /** What follows the head of a body. */
+    public enum Content {
+        /** Nothing on the way can compress it. */
+        RANDOM,
+        /** An event, which compresses as real ones do. */
+        JSON
+    }
 
     private final int session;
     private final int sizeBytes;
-    private final byte[] pool;
+    private final byte[][] pool;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /** Random bodies. */
+    public Bodies(int session, int sizeBytes) {
+        this(session, sizeBytes, Content.RANDOM);
+    }
 
     /**
-     * Draws the random bytes.
+     * Fills the pool.
      *
-     * @param session number of this process, different for every process that sends to a topic
-     * @throws IllegalArgumentException if the head does not fit a body
+     * @param session number of this process, different for every process that sends to a topic; the seed of the content
+     * @throws IllegalArgumentException if head and content do not fit a body
      */
-    public Bodies(int session, int sizeBytes) {
-        if (sizeBytes < MessageId.HEAD_BYTES) {
-            throw new IllegalArgumentException("bodies need at least " + MessageId.HEAD_BYTES
-                    + " bytes for the id of the message; got --bytes " + sizeBytes);
+    public Bodies(int session, int sizeBytes, Content content) {
+        boolean json = content == Content.JSON;
+        int leastBytes = MessageId.HEAD_BYTES + (json ? JsonEvents.MIN_BYTES : 0);
+        if (sizeBytes < leastBytes) {
+            throw new IllegalArgumentException("bodies need at least " + leastBytes + " bytes for the id of the message"
+                    + (json ? " and an event in JSON" : "") + "; got --bytes " + sizeBytes);
         }
         this.session = session;
         this.sizeBytes = sizeBytes;
-        this.pool = new byte[POOL_BYTES + sizeBytes];
-        new SplittableRandom(session).nextBytes(pool);
+        this.pool = new byte[(json ? JSON_POOL_BYTES : RANDOM_POOL_BYTES) / sizeBytes + 1][sizeBytes];
+        SplittableRandom random = new SplittableRandom(session);
+        JsonEvents events = new JsonEvents(session);
+        for (byte[] body : pool) {
+            if (json) {
+                ByteBuffer.wrap(body).put(MessageId.HEAD_BYTES, events.next(sizeBytes - MessageId.HEAD_BYTES));
+            } else {
+                random.nextBytes(body);
+            }
+        }
     }
 
     public int session() {
@@ -63,10 +91,7 @@ public final class Bodies {
 
         /** A new body, to be sent at a moment. */
         public byte[] next(long timeNs) {
-            byte[] body = new byte[sizeBytes];
-            // Steps of at least the size: neighbours in a batch do not share bytes.
-            int from = (int) (sequence * (sizeBytes | 1) % POOL_BYTES);
-            System.arraycopy(pool, from, body, 0, sizeBytes);
+            byte[] body = pool[Math.floorMod(turn.getAndIncrement(), pool.length)].clone();
             nextId().writeTo(ByteBuffer.wrap(body), timeNs);
             sequence++;
             return body;

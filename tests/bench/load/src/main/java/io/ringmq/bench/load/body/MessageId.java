@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * <pre>
  *  0      4      8         16         24
  *  +------+------+---------+----------+----------------
- *  |session|sender|sequence| time, ns | random bytes ...
+ *  |session|sender|sequence| time, ns | content ...
  *  +------+------+---------+----------+----------------
  * </pre>
  *

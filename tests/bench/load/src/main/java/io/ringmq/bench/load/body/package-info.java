@@ -1,4 +1,4 @@
-/** Message bodies that do not compress and say who sent them, when. */
+/** Message bodies that say who sent them, and when. */
 @NullMarked
 package io.ringmq.bench.load.body;
 

@@ -102,7 +102,7 @@ final class LoadCommand implements Callable<Integer> {
             case PUT, GET ->
                 ClosedLoop.table(
                         client().openTable(),
-                        new Bodies(session, options.bytes),
+                        new Bodies(session, options.bytes, options.bodies),
                         phases,
                         timeline,
                         options.threads(1),
@@ -143,11 +143,11 @@ final class LoadCommand implements Callable<Integer> {
     }
 
     private LoadClient client() {
-        return options.client.connect(options.endpoint());
+        return options.connect();
     }
 
     private Senders senders(Style style) {
-        Bodies bodies = new Bodies(session, options.bytes);
+        Bodies bodies = new Bodies(session, options.bytes, options.bodies);
         return Senders.open(client(), options.tuning(style), bodies, options.connections);
     }
 

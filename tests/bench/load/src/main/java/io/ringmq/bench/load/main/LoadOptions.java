@@ -1,12 +1,21 @@
 package io.ringmq.bench.load.main;
 
+import io.ringmq.bench.load.body.Bodies;
 import io.ringmq.bench.load.client.Access;
 import io.ringmq.bench.load.client.Endpoint;
+import io.ringmq.bench.load.client.LoadClient;
 import io.ringmq.bench.load.client.Tuning;
 import io.ringmq.bench.load.workload.Phases;
 import io.ringmq.bench.load.workload.Turns;
+import io.ringmq.bench.load.zone.Place;
+import io.ringmq.bench.load.zone.PlacedSockets;
+import io.ringmq.bench.load.zone.ZonedClient;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -16,7 +25,7 @@ final class LoadOptions {
     private static final int DEFAULT_RUNS = 3;
 
     @Option(names = "--client", required = true, description = "one of ${COMPLETION-CANDIDATES}")
-    ClientKind client = ClientKind.RINGMQ;
+    private ClientKind client = ClientKind.RINGMQ;
 
     @Option(names = "--address", required = true, description = "nameservers or bootstrap servers")
     private String address = "";
@@ -45,6 +54,26 @@ final class LoadOptions {
 
     @Option(names = "--bytes", defaultValue = "1024", description = "size of a body (${DEFAULT-VALUE})")
     int bytes;
+
+    @Option(
+            names = "--bodies",
+            defaultValue = "RANDOM",
+            description = "one of ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE})")
+    Bodies.Content bodies = Bodies.Content.RANDOM;
+
+    @Option(
+            names = "--producers-at",
+            split = ",",
+            paramLabel = "ZONE=ADDRESS",
+            description = "addresses of this machine that sends come from, in turn; clients of RocketMQ and Kafka")
+    private Map<String, InetAddress> producersAt = new LinkedHashMap<>();
+
+    @Option(
+            names = "--consumers-at",
+            split = ",",
+            paramLabel = "ZONE=ADDRESS",
+            description = "the same for consumer groups")
+    private Map<String, InetAddress> consumersAt = new LinkedHashMap<>();
 
     @Option(
             names = "--warmup-seconds",
@@ -115,6 +144,20 @@ final class LoadOptions {
 
     Endpoint endpoint() {
         return turns().endpoint();
+    }
+
+    LoadClient connect() {
+        if (producersAt.isEmpty() && consumersAt.isEmpty()) {
+            return client.connect(endpoint());
+        }
+        PlacedSockets.install();
+        return new ZonedClient(client.connect(endpoint()), places(producersAt), places(consumersAt));
+    }
+
+    private static List<Place> places(Map<String, InetAddress> addresses) {
+        return addresses.entrySet().stream()
+                .map(at -> new Place(at.getKey(), at.getValue()))
+                .toList();
     }
 
     Phases phases() {

@@ -1,5 +1,6 @@
 package io.ringmq.bench.load.workload;
 
+import io.ringmq.bench.load.body.MessageId;
 import io.ringmq.bench.load.client.LoadClient;
 import io.ringmq.bench.load.client.Receiver;
 import io.ringmq.bench.load.measure.Samples;
@@ -7,12 +8,15 @@ import io.ringmq.bench.load.measure.Timeline;
 import io.ringmq.bench.load.measure.WindowResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /**
  * Synchronous producers, and consumer groups that read while they write. Producers wait while a group lags too far, so the
- * rate is that at which messages are both stored and consumed. Latencies are those of the sends.
+ * rate is that at which messages are both stored and consumed. Latencies are those of the sends; the details have
+ * those from a send to its arrival at a group.
  */
 public final class Flow implements Workload {
     private static final long LOOK_FOR_THE_END_MS = 50;
@@ -21,6 +25,7 @@ public final class Flow implements Workload {
     private final List<Semaphore> room = new ArrayList<>();
 
     private final List<Receiver> receivers = new ArrayList<>();
+    private final Samples deliveries = new Samples();
     private final ClosedLoop producers;
 
     /**
@@ -35,7 +40,13 @@ public final class Flow implements Workload {
         for (String group : shape.groups()) {
             Semaphore ofGroup = new Semaphore(shape.maxLag());
             room.add(ofGroup);
-            receivers.add(client.openReceiver(group, body -> ofGroup.release()));
+            receivers.add(client.openReceiver(group, body -> {
+                deliveries.record(timeline.nowNs() - MessageId.timeNsOf(body));
+                // A message that is delivered again must not widen the lag for good.
+                if (ofGroup.availablePermits() < shape.maxLag()) {
+                    ofGroup.release();
+                }
+            }));
         }
         List<FollowedLoop> loops = senders.forThreads(
                 shape.threads(), (sender, bodies) -> new FollowedLoop(new SyncLoop(sender, bodies, timeline)));
@@ -44,7 +55,34 @@ public final class Flow implements Workload {
 
     @Override
     public WindowResult window(Marks marks) throws InterruptedException {
-        return producers.window(marks);
+        Histogram latenciesUs = new Histogram(3);
+        WindowResult sends = producers.window(new Marks() {
+            @Override
+            public void started() {
+                marks.started();
+                deliveries.reset();
+            }
+
+            @Override
+            public void measured() {
+                marks.measured();
+                latenciesUs.add(deliveries.take());
+            }
+        });
+        return new WindowResult(
+                sends.messages(),
+                sends.errors(),
+                sends.firstError(),
+                sends.elapsedUs(),
+                sends.latencyUs(),
+                sends.clientCpuUs(),
+                latenciesUs.getTotalCount() == 0
+                        ? Map.of()
+                        : Map.of(
+                                "deliveryP50Us",
+                                latenciesUs.getValueAtPercentile(50),
+                                "deliveryP99Us",
+                                latenciesUs.getValueAtPercentile(99)));
     }
 
     @Override

@@ -92,9 +92,14 @@ public final class OpenLoop implements Workload {
                 groups.takeLatencies(),
                 cpuUs,
                 Map.of(
-                        "ackP50Us", ackLatencies.getValueAtPercentile(50),
-                        "ackP99Us", ackLatencies.getValueAtPercentile(99),
-                        "failedSends", acks.failures()));
+                        "ackP50Us",
+                        ackLatencies.getValueAtPercentile(50),
+                        "ackP99Us",
+                        ackLatencies.getValueAtPercentile(99),
+                        "written",
+                        ackLatencies.getTotalCount(),
+                        "failedSends",
+                        acks.failures()));
     }
 
     /** Sends until every group has received as much. */

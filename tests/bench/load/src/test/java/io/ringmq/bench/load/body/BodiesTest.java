@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 
@@ -26,23 +27,46 @@ class BodiesTest {
     }
 
     @Test
-    void batchOfBodiesDoesNotCompress() {
-        Bodies.Source source = new Bodies(1, 1024).source(0);
+    void randomBodiesOfManySendersDoNotCompress() {
+        assertTrue(ratio(new Bodies(1, 1024)) < 1.03);
+    }
+
+    @Test
+    void eventsCompressAsRealOnesDo() {
+        double ratio = ratio(new Bodies(1, 1024, Bodies.Content.JSON));
+
+        assertTrue(ratio > 3 && ratio < 5, "ratio " + ratio);
+    }
+
+    @Test
+    void anEventOfAnySizeIsWhole() {
+        JsonEvents events = new JsonEvents(1);
+        for (int size = JsonEvents.MIN_BYTES; size < 1500; size++) {
+            String event = new String(events.next(size), StandardCharsets.US_ASCII);
+
+            assertEquals(size, event.length());
+            assertTrue(event.matches("\\{.*,\"items\":\\[(\\{.*})?],\"note\":\"[A-Za-z ]+\"}"), event);
+        }
+    }
+
+    /** Of a batch with one body of each of 32 senders. */
+    private static double ratio(Bodies bodies) {
         ByteArrayOutputStream batch = new ByteArrayOutputStream();
         for (int i = 0; i < 32; i++) {
-            batch.writeBytes(source.next(i));
+            batch.writeBytes(bodies.source(i).next(i));
         }
-        Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
+        Deflater deflater = new Deflater();
         deflater.setInput(batch.toByteArray());
         deflater.finish();
         int compressedBytes = deflater.deflate(new byte[2 * batch.size()]);
         deflater.end();
-        assertTrue(compressedBytes > batch.size() * 0.97, compressedBytes + " of " + batch.size());
+        return (double) batch.size() / compressedBytes;
     }
 
     @Test
     void sizesThatCannotHoldTheHeadAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> new Bodies(1, MessageId.HEAD_BYTES - 1));
+        assertThrows(IllegalArgumentException.class, () -> new Bodies(1, 100, Bodies.Content.JSON));
         assertThrows(IllegalArgumentException.class, () -> MessageId.of(ByteBuffer.allocate(5)));
         assertEquals(
                 MessageId.HEAD_BYTES,

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.bench.load.zone;
+
+import org.jspecify.annotations.NullMarked;
