@@ -9,7 +9,7 @@ public enum Workload {
     W2("64 synchronous producers", "sync", "--threads 64"),
     W3("one producer, asynchronous, 2,000 messages in flight", "async", "--in-flight 2000"),
     W4("16 threads, each sends 32 messages to one queue and waits for all", "batch", "--threads 16 --batch 32"),
-    FLOW("64 synchronous producers, and a consumer group that keeps up", "flow", "--threads 64"),
+    FLOW("64 synchronous producers, and consumer groups that keep up", "flow", "--threads 64"),
     LATENCY("open loop at 2,000 messages a second, from intended send to consumer", "latency", "--rate 2000"),
     DRAIN("a new consumer group reads a backlog of 500,000 messages", "drain", "--count 500000"),
     W6("kill -9 of the leader under four synchronous producers, default settings", "stream", "--threads 4"),
