@@ -27,6 +27,7 @@ Parameters:
   VolumeThroughput: {Type: Number}
   VolumeKey: {Type: String}
   Settings: {Type: String}
+  ZoneNetworks: {Type: String}
   Security: {Type: String}
   CertificateSecretA: {Type: String}
   CertificateSecretB: {Type: String}
@@ -245,9 +246,9 @@ Resources:
                 Condition:
                   StringEquals: {'aws:ResourceTag/ringmq:stack': !Ref 'AWS::StackName'}
                   ForAllValues:StringEquals: {'aws:TagKeys': ['ringmq:formatted']}
-              # This call knows no resources.
+              # These calls know no resources.
               - Effect: Allow
-                Action: ec2:DescribeTags
+                Action: [ec2:DescribeSubnets, ec2:DescribeTags]
                 Resource: '*'
                 Condition: {StringEquals: {'aws:RequestedRegion': !Ref 'AWS::Region'}}
               # For a volume under a key of the account's own, EC2 does these in the name of who attaches it.
@@ -345,6 +346,8 @@ Resources:
         VolumeThroughput: !Ref VolumeThroughput
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        VpcId: !Ref VpcId
+        ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
         PackageSha256: !Ref PackageSha256
         LogGroup: !Ref LogGroup
@@ -388,6 +391,8 @@ Resources:
         VolumeThroughput: !Ref VolumeThroughput
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        VpcId: !Ref VpcId
+        ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
         PackageSha256: !Ref PackageSha256
         LogGroup: !Ref LogGroup
@@ -430,6 +435,8 @@ Resources:
         VolumeThroughput: !Ref VolumeThroughput
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        VpcId: !Ref VpcId
+        ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
         PackageSha256: !Ref PackageSha256
         LogGroup: !Ref LogGroup

@@ -9,7 +9,7 @@ Metadata:
       - Label: {default: Where}
         Parameters: [ZoneA, ZoneB, ZoneC, VpcPrefix, NatGateways]
       - Label: {default: Nodes}
-        Parameters: [ClusterName, NamePrefix, Rings, Grpc, LoadBalancer, InstanceType, VolumeSize, VolumeIops, VolumeThroughput, VolumeKey, Settings]
+        Parameters: [ClusterName, NamePrefix, Rings, Grpc, LoadBalancer, InstanceType, VolumeSize, VolumeIops, VolumeThroughput, VolumeKey, Settings, ZoneNetworks]
       - Label: {default: Users and TLS}
         Parameters: [Security, CertificateSecretA, CertificateSecretB, CertificateSecretC, SuperUserSecret, AdminKeySecret]
       - Label: {default: After a loss}
@@ -83,6 +83,13 @@ Parameters:
     AllowedPattern: ^$|^[A-Za-z0-9]+=[^,'=]+(,[A-Za-z0-9]+=[^,'=]+)*$
     ConstraintDescription: takes key=value pairs with commas between them, as in fileReservedTime=48,autoCreateTopicEnable=true
     Description: Broker settings, as in fileReservedTime=48,autoCreateTopicEnable=true; empty for the defaults. docs/configuration.md has them all.
+  ZoneNetworks:
+    Type: String
+    Default: ''
+    AllowedPattern: ^$|^([0-9]{1,3}\.){3}[0-9]{1,3}/([12]?[0-9]|3[0-2])=[a-z0-9-]+(,([0-9]{1,3}\.){3}[0-9]{1,3}/([12]?[0-9]|3[0-2])=[a-z0-9-]+)*$
+    MaxLength: 2000
+    ConstraintDescription: takes network=zone pairs with commas between them, as in 10.1.0.0/20=us-east-1a,10.1.16.0/20=us-east-1b
+    Description: The zones of consumers outside the subnets of the VPC, as in 10.1.0.0/20=us-east-1a,10.1.16.0/20=us-east-1b. See docs/zones.md.
   AlarmEmail:
     Type: String
     Default: ''
@@ -343,6 +350,7 @@ Resources:
         VolumeThroughput: !Ref VolumeThroughput
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        ZoneNetworks: !Ref ZoneNetworks
         Security: !Ref Security
         CertificateSecretA: !Ref CertificateSecretA
         CertificateSecretB: !Ref CertificateSecretB

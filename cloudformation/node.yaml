@@ -95,6 +95,12 @@ Parameters:
   Settings:
     Type: String
     Description: Further lines of broker.properties, separated by commas
+  VpcId:
+    Type: AWS::EC2::VPC::Id
+    Description: Consumers in its subnets read in their zones
+  ZoneNetworks:
+    Type: String
+    Description: Further networks of consumers with their zones, separated by commas
   PackageUrl:
     Type: String
     Description: The release in S3
@@ -200,6 +206,8 @@ Resources:
               CLUSTER='${ClusterName}'
               NODE=${NodeId}
               ZONE=${Zone}
+              VPC=${VpcId}
+              ZONE_NETWORKS='${ZoneNetworks}'
               ADDRESS=${Address}
               MEMBERS='${Members}'
               NAMESERVERS='${NameServers}'

@@ -2,7 +2,7 @@
 # What --dry-run says. An update goes by the launch templates that the stack has made; this foresees them.
 
 # What every instance is started with.
-readonly OF_INSTANCES="InstanceType ImageId KeyPair Settings PackageUrl PackageSha256 Security SuperUserSecret Rings Grpc JoinNameServers MovedFrom"
+readonly OF_INSTANCES="InstanceType ImageId KeyPair Settings ZoneNetworks PackageUrl PackageSha256 Security SuperUserSecret Rings Grpc JoinNameServers MovedFrom"
 
 changes_all_nodes() {
   local name

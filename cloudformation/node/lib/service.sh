@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Writes the broker's settings, and starts it, the timers beside it and the agent that ships its logs.
 
-readonly UNITS=/etc/systemd/system FIRST_PORT=10911 PORTS_APART=10 MAX_RESTARTS=5
+readonly UNITS=/etc/systemd/system FIRST_PORT=10911 PORTS_APART=10 MAX_RESTARTS=5 MAX_NETWORKS=256
 
 # What the stack's parameter Settings names comes in the place of what stands here.
 write_settings() {
@@ -29,10 +29,23 @@ own_settings() {
   [ "$JOINS" = true ] || echo embeddedNamesrvPort=9876
   [ "$GRPC" != true ] || echo grpcPort=8081
   [ -z "$ZONE" ] || echo "zone=$ZONE"
+  zone_networks | sed 's/^./zoneNetworks=&/'
   [ -z "$RING_ADDRESS" ] || echo "ringAddress=$RING_ADDRESS"
   [ -z "$SUPER_USER" ] || printf '%s\n' accessControl=enforcing "superUserFile=$SETTINGS_DIR/super-user.yml"
   [ -z "$CERTIFICATE" ] ||
     printf '%s\n' tlsMode=enforcing "tlsCertificate=$SETTINGS_DIR/node.pem" "tlsKey=$SETTINGS_DIR/node.key" "tlsTrusted=$SETTINGS_DIR/authority.pem"
+}
+
+# The stack's parameter ZoneNetworks, then the other subnets of the VPC, as many as the broker takes. The node works without the subnets.
+zone_networks() {
+  local subnets=""
+  if [ -n "$VPC" ] && ! subnets=$(patiently aws ec2 describe-subnets --filters "Name=vpc-id,Values=$VPC" \
+    --query 'Subnets[?CidrBlock].[CidrBlock,AvailabilityZone]' --output text); then
+    echo "the subnets of $VPC cannot be listed, so this node does not know the zones of their consumers" >&2
+    subnets=""
+  fi
+  { tr , '\n' <<<"$ZONE_NETWORKS" && tr '\t' = <<<"$subnets" | sort; } |
+    awk -F = -v most=$MAX_NETWORKS 'NF == 2 && !seen[$1]++ && ++count <= most' | paste -sd , - | sed '/^$/d'
 }
 
 start_service() {
