@@ -9,6 +9,7 @@ import io.ringmq.chaos.fault.Namespaces;
 import io.ringmq.chaos.greedy.GreedyClient;
 import io.ringmq.chaos.history.HistoryFile;
 import io.ringmq.chaos.workload.Workload;
+import io.ringmq.chaos.workload.ZoneLoad;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.Ports;
@@ -142,6 +143,9 @@ public final class Campaign {
         if (needs(FaultKind.Need.SMALL_HEAPS_AND_USERS)) {
             spec = spec.withBrokerKey("accessControl", "enforcing");
         }
+        if (options.zones()) {
+            spec = ZoneLoad.inZones(spec);
+        }
         if (network != null) {
             spec = spec.withPlacement(network.placement());
         }
@@ -155,12 +159,16 @@ public final class Campaign {
         cluster.awaitAllRegistered();
         Path file = options.dir().resolve("history.txt");
         List<Incident> incidents = new ArrayList<>();
+        String zones;
         try (HistoryFile history = new HistoryFile(file);
                 Workload workload =
                         Workload.start(cluster, TOPIC, options.load(), new Random(options.seed()), nanos, history)) {
             workload.awaitServed(SERVICE_TIMEOUT);
             if (!isGreedy()) {
                 workload.addTables(options.load(), new Random(options.seed()));
+            }
+            if (options.zones()) {
+                workload.addZones();
             }
             Consumer<String> notes = text -> {
                 workload.note(text);
@@ -171,9 +179,10 @@ public final class Campaign {
             strikeUntilOver(workload, arena, incidents);
             progress.accept("faults are over after " + workload.sends() + " sends; waiting for readers and replicas");
             workload.finish();
+            zones = workload.zoneFigures();
         }
         Report report = Checker.check(file);
-        return new CampaignResult(options.seed(), options.dir(), incidents, report);
+        return new CampaignResult(options.seed(), options.dir(), incidents, report, zones);
     }
 
     private void strikeUntilOver(Workload workload, Arena arena, List<Incident> incidents) {

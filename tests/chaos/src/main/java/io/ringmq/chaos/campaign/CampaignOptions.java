@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  * @param load that nodes are under when a fault strikes
  * @param dir is made, and holds history, logs and, while the cluster runs, its data
  * @param generators is found in the names of those that the greedy client uses
+ * @param zones whether each node is a zone, with consumers of its own; not with the greedy client
  */
 public record CampaignOptions(
         long seed,
@@ -28,7 +29,8 @@ public record CampaignOptions(
         String flush,
         WorkloadOptions load,
         Path dir,
-        Pattern generators) {
+        Pattern generators,
+        boolean zones) {
     public CampaignOptions {
         faults = List.copyOf(faults);
         boolean greedy = faults.stream().anyMatch(kind -> kind.need().hasSmallHeaps());
@@ -43,10 +45,11 @@ public record CampaignOptions(
             throw new IllegalArgumentException(
                     "greedy-open needs a cluster without access control; give it a campaign of its own");
         }
+        zones = zones && !greedy;
         GreedyClient.requireAny(generators);
     }
 
-    /** With all generators. */
+    /** With all generators, and without zones. */
     public CampaignOptions(
             long seed,
             List<FaultKind> faults,
@@ -56,6 +59,6 @@ public record CampaignOptions(
             String flush,
             WorkloadOptions load,
             Path dir) {
-        this(seed, faults, atMost, maxStrikes, rings, flush, load, dir, Pattern.compile(""));
+        this(seed, faults, atMost, maxStrikes, rings, flush, load, dir, Pattern.compile(""), false);
     }
 }

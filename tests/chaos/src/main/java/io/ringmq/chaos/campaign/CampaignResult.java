@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
  * What came of a campaign.
  *
  * @param dir with history and logs
+ * @param zones how much was read at followers and compressed; empty without zones
  */
-public record CampaignResult(long seed, Path dir, List<Incident> incidents, Report report) {
+public record CampaignResult(long seed, Path dir, List<Incident> incidents, Report report, String zones) {
     public CampaignResult {
         incidents = List.copyOf(incidents);
     }
@@ -43,6 +44,7 @@ public record CampaignResult(long seed, Path dir, List<Incident> incidents, Repo
                 counts.replicas(),
                 report.anomalyCount()));
         text.append("reads by other ways: ").append(report.ways()).append('\n');
+        text.append(zones.isEmpty() ? "" : zones + "\n");
         report.examples().forEach(example -> text.append("  ").append(example).append('\n'));
         return text.append("history and logs: ").append(dir).toString();
     }

@@ -65,6 +65,11 @@ public final class ChaosCommand implements Callable<Integer> {
     private String flush = "sync";
 
     @Option(
+            names = "--no-zones",
+            description = "the nodes have no zones: no compression, and no consumers at followers")
+    private boolean noZones;
+
+    @Option(
             names = "--dir",
             defaultValue = "data/chaos",
             description = "a directory is made in it for each run (${DEFAULT-VALUE})")
@@ -122,7 +127,8 @@ public final class ChaosCommand implements Callable<Integer> {
         System.out.println("seed " + chosen + ", flush " + flush + ", rings " + rings + ", faults "
                 + FaultKind.labels(kinds) + "\nhistory and logs: " + own);
         CampaignResult result = new Campaign(
-                        new CampaignOptions(chosen, kinds, atMost, strikes, rings, flush, load(kinds), own, generators),
+                        new CampaignOptions(
+                                chosen, kinds, atMost, strikes, rings, flush, load(kinds), own, generators, !noZones),
                         Distribution.fromSystemProperty(),
                         new Await(clock),
                         System::nanoTime,

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32;
 
 /**
- * A message that can be told from every other: its body is the id, a line feed, and random bytes. Its key is the id; its tag
+ * A message that can be told from every other: its body is the id, a line feed, and random bytes, mostly digits, which compress. Its key is the id; its tag
  * and its amount, drawn by lot, decide which consumers want it.
  *
  * @param body bytes between position and limit; its position does not move
@@ -27,6 +27,7 @@ record Payload(String id, ByteBuffer body, Map<String, String> properties, long 
     /** One message in so many is for each of the consumers that pop. */
     private static final int POPPED_EVERY = 16;
 
+    private static final int INCOMPRESSIBLE_EVERY = 16;
     private static final int MIN_FILLING_BYTES = 16;
     private static final int MAX_FILLING_BYTES = 1024;
     private static final int MAX_ID_BYTES = 64;
@@ -35,6 +36,11 @@ record Payload(String id, ByteBuffer body, Map<String, String> properties, long 
         byte[] name = (id + "\n").getBytes(StandardCharsets.US_ASCII);
         byte[] filling = new byte[random.nextInt(MIN_FILLING_BYTES, MAX_FILLING_BYTES)];
         random.nextBytes(filling);
+        if (random.nextInt(INCOMPRESSIBLE_EVERY) > 0) {
+            for (int i = 0; i < filling.length; i++) {
+                filling[i] = (byte) ('0' + Math.floorMod(filling[i], 10));
+            }
+        }
         ByteBuffer body = ByteBuffer.allocate(name.length + filling.length);
         body.put(name).put(filling).flip();
         String tag = switch (random.nextInt(POPPED_EVERY)) {

@@ -2,6 +2,7 @@ package io.ringmq.chaos.workload;
 
 import io.ringmq.chaos.history.Entry;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -19,6 +20,9 @@ final class Progress implements Consumer<Entry> {
     private final Map<String, Long> acknowledgedNsByQueue = new ConcurrentHashMap<>();
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
     private final Set<String> undelivered = ConcurrentHashMap.newKeySet();
+    /** The messages that each further group has been given. */
+    private final Map<String, Set<String>> others = new ConcurrentHashMap<>();
+
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
     private final Set<Entry.Owed> owed = ConcurrentHashMap.newKeySet();
     private final Set<Entry.Owed> paid = ConcurrentHashMap.newKeySet();
@@ -37,6 +41,8 @@ final class Progress implements Consumer<Entry> {
             acknowledged(acknowledged);
         } else if (entry instanceof Entry.Settled settled) {
             expect(settled.id());
+        } else if (entry instanceof Entry.Delivered d && others.containsKey(d.group())) {
+            others.getOrDefault(d.group(), Set.of()).add(d.id());
         } else if (entry instanceof Entry.Delivered d) {
             delivered.add(d.id());
             undelivered.remove(d.id());
@@ -81,6 +87,19 @@ final class Progress implements Consumer<Entry> {
     /** Messages that were acknowledged or settled and that the group has not been given yet. */
     int undelivered() {
         return undelivered.size();
+    }
+
+    /** A further group consumes everything. */
+    void addGroup(String group) {
+        others.put(group, ConcurrentHashMap.newKeySet());
+    }
+
+    /** The further groups that lack a message which the first has been given. */
+    List<String> groupsBehind() {
+        return others.entrySet().stream()
+                .filter(group -> !group.getValue().containsAll(delivered))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Whether a message that the group has been given has still to come by another way. */

@@ -48,6 +48,7 @@ public final class Workload implements AutoCloseable {
 
     private final List<Loop> readers = new ArrayList<>();
     private @Nullable TableLoad tables;
+    private @Nullable ZoneLoad zones;
 
     private Workload(LocalCluster cluster, Setting setting, Progress progress) {
         this.cluster = cluster;
@@ -154,6 +155,18 @@ public final class Workload implements AutoCloseable {
                 options.betweenFates().plus(options.between().multipliedBy(5)));
     }
 
+    /** Adds a consumer group in each zone. The cluster must be {@link ZoneLoad#inZones}, and have no users. */
+    public void addZones() {
+        ZoneLoad.SDK_GROUPS.forEach(progress::addGroup);
+        progress.addGroup(ZoneLoad.STOCK_GROUP);
+        zones = new ZoneLoad(cluster, setting);
+    }
+
+    /** How much was read at followers and compressed, for people; empty without {@link #addZones}. */
+    public String zoneFigures() {
+        return zones == null ? "" : zones.figures();
+    }
+
     private ConsumeOutcome delivered(ReceivedMessage message) {
         progress.accept(new Entry.Delivered(
                 setting.nowNs(),
@@ -218,10 +231,18 @@ public final class Workload implements AutoCloseable {
         senders.forEach(Loop::awaitEnd);
         cluster.await().pause(TimedSender.ALL_DELIVERED_AFTER);
         // If it does not come to that, the check names the messages.
-        cluster.await().holds(DRAIN_TIMEOUT, () -> progress.undelivered() == 0 && !progress.isAnyOwed());
+        cluster.await()
+                .holds(
+                        DRAIN_TIMEOUT,
+                        () -> progress.undelivered() == 0
+                                && !progress.isAnyOwed()
+                                && progress.groupsBehind().isEmpty());
         poppers.forEach(Loop::stop);
         poppers.forEach(Loop::awaitEnd);
         consumer.close();
+        if (zones != null) {
+            zones.close();
+        }
         if (tables != null) {
             tables.finish();
         }
@@ -236,6 +257,9 @@ public final class Workload implements AutoCloseable {
         poppers.forEach(Loop::stop);
         readers.forEach(Loop::stop);
         consumer.close();
+        if (zones != null) {
+            zones.close();
+        }
         if (tables != null) {
             tables.close();
         }
