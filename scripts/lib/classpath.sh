@@ -14,7 +14,7 @@ esac
 readonly RINGMQ_CALLER_DIR=${OLDPWD:-$PWD}
 
 # The options of all programs that take a path; tidy compares them with the programs.
-readonly RINGMQ_PATH_OPTIONS=" --check --config --data-dir --dir --document --file --home-b --key-file --results --tls-certificate --tls-key --tls-trusted "
+readonly RINGMQ_PATH_OPTIONS=" --check --config --data-dir --dir --document --file --home --home-b --key-file --results --tls-certificate --tls-key --tls-trusted "
 
 # set_words ARGS...: sets the array words to the arguments, with the paths of options as the person who types means them.
 set_words() {

@@ -33,13 +33,18 @@ public abstract class ClusterBench implements Callable<Integer> {
      * data stay, and the processes end with this JVM.
      */
     protected final <T> T onCluster(ClusterSpec spec, Function<LocalCluster, T> measurement) {
-        try (LocalCluster cluster = LocalCluster.start(Ports.free(spec), Distribution.fromSystemProperty(), await)) {
+        try (LocalCluster cluster = LocalCluster.start(Ports.free(spec), brokers(), await)) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::killAll));
             cluster.awaitAllRegistered();
             T result = measurement.apply(cluster);
             cluster.discard();
             return result;
         }
+    }
+
+    /** The build whose brokers are measured. */
+    protected Distribution brokers() {
+        return Distribution.fromSystemProperty();
     }
 
     /** The duration of an action, at least a millisecond. */

@@ -11,6 +11,7 @@ import io.ringmq.bench.micro.MicroCommand;
 import io.ringmq.bench.raw.RawCommand;
 import io.ringmq.bench.recovery.CatalogBench;
 import io.ringmq.bench.recovery.FollowerDeadBench;
+import io.ringmq.bench.recovery.OldDataBench;
 import io.ringmq.bench.recovery.RestartBench;
 import io.ringmq.bench.recovery.ScrapeBench;
 import io.ringmq.bench.report.ReportCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
             TransferBench.class,
             RestartBench.class,
             FollowerDeadBench.class,
+            OldDataBench.class,
             TimerBench.class,
             TransactionBench.class,
             CatalogBench.class,

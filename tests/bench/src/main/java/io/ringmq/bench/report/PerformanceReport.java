@@ -39,6 +39,7 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
         sections.put("secure", secured(new Results(measured).with(Result.SETUP, Result.SECURE)));
         sections.put("scale", ComparisonSections.byWorkload(scale));
         sections.put("alone", new ResultSections(results.all()).alone());
+        sections.put("old-data", OldDataSection.of(measured));
         sections.put("raw", plain.raw());
         sections.put("floor", ComparisonSections.floor(peers, results));
         sections.put("jmh", plain.jmh());

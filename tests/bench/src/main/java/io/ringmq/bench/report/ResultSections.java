@@ -165,6 +165,7 @@ public final class ResultSections {
         Set<String> shown = new HashSet<>();
         comparisons.forEach(comparison -> shown.add(comparison.run()));
         windowsAlone().all().forEach(window -> shown.add(window.label("run")));
+        results.ofType(OldDataSection.TYPE).ofNewestRun().all().forEach(phase -> shown.add(phase.label("run")));
         results.ofType("raw").all().forEach(limit -> shown.add(limit.label("run")));
         List<Result> runs = results.ofType("run").all().stream()
                 .filter(run -> shown.contains(run.label("run")))

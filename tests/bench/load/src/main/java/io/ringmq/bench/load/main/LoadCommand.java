@@ -13,6 +13,7 @@ import io.ringmq.bench.load.workload.Fill;
 import io.ringmq.bench.load.workload.Flow;
 import io.ringmq.bench.load.workload.Groups;
 import io.ringmq.bench.load.workload.OpenLoop;
+import io.ringmq.bench.load.workload.PacedStream;
 import io.ringmq.bench.load.workload.Phases;
 import io.ringmq.bench.load.workload.ReadBack;
 import io.ringmq.bench.load.workload.Schedule;
@@ -57,6 +58,7 @@ final class LoadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         switch (options.workload) {
+            case PACED -> paced();
             case STREAM -> stream();
             case READ -> read();
             case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN, PUT, GET -> {
@@ -107,7 +109,7 @@ final class LoadCommand implements Callable<Integer> {
                         timeline,
                         options.threads(1),
                         options.workload == WorkloadKind.GET);
-            case STREAM, READ -> throw new IllegalStateException(options.workload + " has no windows");
+            case PACED, STREAM, READ -> throw new IllegalStateException(options.workload + " has no windows");
         };
     }
 
@@ -117,6 +119,17 @@ final class LoadCommand implements Callable<Integer> {
                 Groups.open(client(), groups(0), session, timeline),
                 new Schedule(options.rate, phases, options.endpoint().queues()),
                 timeline);
+    }
+
+    /** Each {@code go RATE} ends a window, and says how to go on. */
+    private void paced() throws IOException, InterruptedException {
+        try (PacedStream stream =
+                PacedStream.start(senders(Style.PIPELINED), timeline, options.rate, options.inFlight)) {
+            events.emit("ready");
+            while (commands.awaitGo(words -> options.rate = Integer.parseUnsignedInt(words.get(0)))) {
+                events.emit("window-end", stream.cut(options.rate).numbers());
+            }
+        }
     }
 
     private void stream() throws IOException, InterruptedException {

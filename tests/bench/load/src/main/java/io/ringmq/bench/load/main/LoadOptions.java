@@ -96,13 +96,19 @@ final class LoadOptions {
     @Option(names = "--threads", defaultValue = "0", description = "sending threads; 0 for the workload's own default")
     private int threads;
 
-    @Option(names = "--in-flight", defaultValue = "2000", description = "of async, per thread (${DEFAULT-VALUE})")
+    @Option(
+            names = "--in-flight",
+            defaultValue = "2000",
+            description = "of async and paced, per thread (${DEFAULT-VALUE})")
     int inFlight;
 
     @Option(names = "--batch", defaultValue = "32", description = "messages of a group (${DEFAULT-VALUE})")
     int batch;
 
-    @Option(names = "--rate", defaultValue = "2000", description = "of latency, messages a second (${DEFAULT-VALUE})")
+    @Option(
+            names = "--rate",
+            defaultValue = "2000",
+            description = "of latency and paced, messages a second (${DEFAULT-VALUE})")
     int rate;
 
     @Option(names = "--count", defaultValue = "0", description = "messages of fill, drain and read")

@@ -11,6 +11,7 @@ enum WorkloadKind {
     DRAIN,
     PUT,
     GET,
+    PACED,
     STREAM,
     READ
 }
