@@ -24,13 +24,14 @@ final class Pace {
         this.freeAtNanos = nanoClock.getAsLong();
     }
 
-    /** Waits until these bytes and those before are within the rate. */
+    /** Waits until the bytes before these are within the rate. The work on these counts towards their time. */
     void spend(long bytes) throws InterruptedException {
         long now = nanoClock.getAsLong();
         // What was not used is lost: a copy that stood still does not run faster for it.
         double seconds = (double) bytes / bytesPerSecond;
-        freeAtNanos = Math.max(freeAtNanos, now) + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
-        pause(freeAtNanos - now);
+        long startNanos = Math.max(freeAtNanos, now);
+        freeAtNanos = startNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+        pause(startNanos - now);
     }
 
     /** Waits for a condition; false if it does not come true in time. */
