@@ -38,6 +38,9 @@ public final class ReplicaCopy implements Installer.Attempts {
 
     private static final int FAILURE_PAUSE_MS = 1000;
 
+    /** The forces of other rings on this disk wait behind a force of the copy, which must not be of a whole segment. */
+    private static final int FORCE_EVERY_BYTES = 4 << 20;
+
     private final String group;
     private final CopyTarget target;
     private final CommitLogOptions logOptions;
@@ -221,7 +224,7 @@ public final class ReplicaCopy implements Installer.Attempts {
                 end = offer.logStart();
             }
             if (end.index() < offer.manifest().index()) {
-                receive(leader, offer, end, (previous, entries) -> log.append(entries));
+                receive(leader, offer, end, forcingSink(log));
             }
             log.force();
             ChainPoint reached = log.pointAfter(offer.manifest().index());
@@ -234,8 +237,17 @@ public final class ReplicaCopy implements Installer.Attempts {
         }
     }
 
+    private static Sink forcingSink(CommitLog log) {
+        return (previous, entries) -> {
+            log.append(entries);
+            if (log.endOffset() / FORCE_EVERY_BYTES != previous.endOffset() / FORCE_EVERY_BYTES) {
+                log.force();
+            }
+        };
+    }
+
     private CommitLog openCopiedLog(InstallDirectory directory) throws IOException {
-        // It is forced at the end; what a power cut takes away before that is copied again.
+        // What a power cut takes away since the last force is copied again.
         CommitLogOptions options = logOptions.withFlushMode(FlushMode.ASYNC);
         try {
             return CommitLog.open(directory.logDisk(), options, means.background());
