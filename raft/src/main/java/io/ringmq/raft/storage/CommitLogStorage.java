@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.ringmq.raft.storage.GroupStorage.RepairedReads;
 import io.ringmq.store.FatalErrors;
 import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.commitlog.CopiedFrames;
 import io.ringmq.store.commitlog.CorruptLogException;
 import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameInput;
@@ -135,14 +136,34 @@ final class CommitLogStorage implements LogStorage {
         int bytes = 0;
         int count = 0;
         while (count < options.getMaxEntriesSize() && bytes < options.getMaxBodySize()) {
-            LogEntry entry = fromIndex + count > log.lastIndex() ? null : getEntry(fromIndex + count);
-            if (entry == null) {
+            long lastIndex = Math.min(log.lastIndex(), fromIndex + options.getMaxEntriesSize() - 1);
+            List<LogEntry> run = run(fromIndex + count, lastIndex, options.getMaxBodySize() - bytes);
+            if (run.isEmpty()) {
                 return;
             }
-            bytes += entry.getData() == null ? 0 : entry.getData().remaining();
-            entries.add(entry);
-            count++;
+            for (LogEntry entry : run) {
+                bytes += entry.getData() == null ? 0 : entry.getData().remaining();
+            }
+            entries.addAll(run);
+            count += run.size();
         }
+    }
+
+    /** Adjacent entries with one read: one entry, or as many as fit; none if the first is not in the log. */
+    private List<LogEntry> run(long fromIndex, long toIndex, int maxBytes) {
+        if (fromIndex > toIndex || fromIndex < log.firstIndex()) {
+            return List.of();
+        }
+        if (!recent.keeps(fromIndex)) {
+            try {
+                return CopiedFrames.entries(log.frames(fromIndex, toIndex, maxBytes)).stream()
+                        .map(CommitLogStorage::entry)
+                        .toList();
+            } catch (CorruptLogException e) {
+                LOG.debug("Entries from {} on are read one by one, which mends them", fromIndex, e);
+            }
+        }
+        return Stream.ofNullable(getEntry(fromIndex)).toList();
     }
 
     private @Nullable FramePosition position(long index) {

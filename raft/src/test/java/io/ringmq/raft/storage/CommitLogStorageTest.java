@@ -32,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitLogStorageTest {
 
@@ -100,6 +102,36 @@ class CommitLogStorageTest {
                 members.getPeers().stream().map(PeerId::toString).toList());
         assertNull(members.getOldPeers());
         assertNull(storage.getEntry(3));
+    }
+
+    /** One entry more would be read in vain, and one less would be read under the lock of the replicator. */
+    @ParameterizedTest
+    @CsvSource({
+        "1024, 1000000, 2048",
+        "1024, 2400, 201",
+        "1024, 2401, 203",
+        "7, 1000000, 14",
+        "1024, 1, 3",
+        "4000, 1000000, 2999"
+    })
+    void whatIsReadAheadIsWhatJRaftPutsIntoItsRequests(int maxEntries, int maxBodyBytes, int expected) {
+        List<LogEntry> written = new ArrayList<>();
+        for (long index = 1; index <= 3_000; index++) {
+            written.add(index == 2 ? configuration(index, 1, "a:1") : data(index, 1 + index / 1_000));
+        }
+        storage.appendEntries(written);
+        RaftOptions options = new RaftOptions();
+        options.setMaxEntriesSize(maxEntries);
+        options.setMaxBodySize(maxBodyBytes);
+
+        List<LogEntry> read = new CommitLogStorage(log, new RecentEntries(), gate, listener, options).read(2, 2);
+
+        assertEquals(expected, read.size());
+        for (int i = 0; i < expected; i++) {
+            assertEquals(written.get(i + 1).getId(), read.get(i).getId());
+            assertEquals(written.get(i + 1).getPeers(), read.get(i).getPeers());
+            assertEquals(written.get(i + 1).getData(), read.get(i).getData());
+        }
     }
 
     /** JRaft asks for whole entries where it needs their term only. */

@@ -3,6 +3,8 @@ package io.ringmq.store.commitlog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes in frames that {@link CommitLog#frames} of another replica gave out, and verifies that they continue the log here:
@@ -24,6 +26,24 @@ public final class CopiedFrames {
     /** Physical offset of the first of these frames on the replica that gave them out; unverified. */
     public static long offset(ByteBuffer frames) {
         return frames.getLong(frames.position() + FrameHeader.OFFSET_POSITION);
+    }
+
+    /** The entries of frames that the log here has given out, and so verified; their bodies are views of the buffer. */
+    public static List<Frame> entries(ByteBuffer frames) {
+        List<Frame> entries = new ArrayList<>();
+        ByteBuffer rest = frames.asReadOnlyBuffer();
+        ByteBuffer headers = frames.duplicate();
+        while (headers.hasRemaining()) {
+            FrameHeader header = Objects.requireNonNull(headerAtItsOffset(headers));
+            entries.add(header.toFrame(rest.slice(headers.position() + FrameHeader.BYTES, header.bodyBytes())));
+            headers.position(headers.position() + header.frameBytes());
+        }
+        return entries;
+    }
+
+    /** The first header if it is intact, wherever it says that it belongs. */
+    static @Nullable FrameHeader headerAtItsOffset(ByteBuffer frames) {
+        return frames.remaining() < FrameHeader.BYTES ? null : FrameHeader.decode(frames, offset(frames));
     }
 
     /** The place after the last frame taken in. */

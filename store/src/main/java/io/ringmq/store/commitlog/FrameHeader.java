@@ -144,6 +144,10 @@ record FrameHeader(
         return new ChainPoint(index, term, headerCrc, endOffset());
     }
 
+    Frame toFrame(ByteBuffer body) {
+        return new Frame(index, term, type, recordCount, offset, offset + BYTES, body);
+    }
+
     static int bodyCrc(ByteBuffer body) {
         return crc(body.duplicate());
     }

@@ -180,8 +180,7 @@ final class FrameReader {
     private static long firstDamaged(ByteBuffer frames, long from) {
         ByteBuffer rest = frames.duplicate();
         for (long index = from; rest.hasRemaining(); index++) {
-            long offset = CopiedFrames.offset(rest);
-            FrameHeader header = rest.remaining() < FrameHeader.BYTES ? null : FrameHeader.decode(rest, offset);
+            FrameHeader header = CopiedFrames.headerAtItsOffset(rest);
             if (header == null || header.index() != index || header.frameBytes() > rest.remaining()) {
                 return index;
             }
@@ -201,12 +200,18 @@ final class FrameReader {
         }
         long end = first.endOffset();
         long limit = Math.min(first.offset() + maxBytes, segments.layout().boundaryFrom(first.offset() + 1));
-        for (long at = from + 1; at <= to; at++) {
-            IndexEntry next = entry(at, bounds);
-            if (next == null || next.offset() != end || next.endOffset() > limit) {
-                break;
+        // By bisection: an old entry's place costs a read, and a part may have thousands of entries.
+        long low = from + 1;
+        long high = Math.min(to, from + maxBytes / FrameHeader.BYTES);
+        while (low <= high) {
+            long middle = (low + high) >>> 1;
+            IndexEntry next = place(middle, bounds);
+            if (next == null || next.endOffset() > limit) {
+                high = middle - 1;
+            } else {
+                end = Math.max(end, next.endOffset());
+                low = middle + 1;
             }
-            end = next.endOffset();
         }
         ByteBuffer frames = ByteBuffer.allocate((int) (end - first.offset()));
         bytes(first.offset(), frames, first.offset(), end);
@@ -278,14 +283,7 @@ final class FrameReader {
         if (FrameHeader.bodyCrc(body) != header.bodyCrc()) {
             return null;
         }
-        return new Frame(
-                entryIndex,
-                header.term(),
-                header.type(),
-                header.recordCount(),
-                header.offset(),
-                header.offset() + FrameHeader.BYTES,
-                body);
+        return header.toFrame(body);
     }
 
     private CorruptLogException damaged(long entryIndex) throws IOException {
