@@ -9,6 +9,9 @@ import java.util.function.Consumer;
  * changes neither the size nor the extents of a file and its force needs no journal commit. The background task works in
  * steps; an append that overtakes it makes the room it needs itself.
  *
+ * <p>Nothing is filled while writes are large, as those of a replica that catches up are: one journal commit for so many
+ * bytes costs less than writing them twice.
+ *
  * <p>In {@link FlushMode#ASYNC} nothing waits for a force, and files grow by their appends: to fill them ahead costs as
  * much as it saves, in bursts that hold up everything else on the machine.
  */
@@ -16,6 +19,9 @@ final class Preallocator {
     private static final int STEP_BYTES = 4 << 20;
     private static final int BLOCK_BYTES = 4096;
     private static final int INLINE_STEP_BYTES = 1 << 20;
+
+    /** A little less than a request of the leader, or a part of a copy, when it is full. */
+    private static final int LARGE_WRITE_BYTES = 768 << 10;
 
     private final SegmentSet segments;
     private final int aheadBytes;
@@ -25,6 +31,7 @@ final class Preallocator {
     private volatile long end;
     private volatile boolean closed;
     private volatile boolean scheduled;
+    private volatile boolean lastWriteWasLarge;
 
     Preallocator(SegmentSet segments, CommitLogOptions options, Executor background, Consumer<IOException> onFailure) {
         this.segments = segments;
@@ -35,8 +42,9 @@ final class Preallocator {
         this.onFailure = onFailure;
     }
 
-    /** The segment for a write to {@code [from, to)}, which is within one segment, allocated up to {@code to}. */
+    /** The segment for a write to {@code [from, to)}, which is within one segment, and which no zeros will overwrite. */
     Segment segmentFor(long from, long to) throws IOException {
+        lastWriteWasLarge = to - from >= Math.min(LARGE_WRITE_BYTES, aheadBytes);
         Segment segment = segments.holding(from);
         if (segment != null && segment.allocatedEnd() >= to) {
             return segment;
@@ -49,7 +57,11 @@ final class Preallocator {
         Segment segment = segments.create(layout.baseOf(from));
         long step = Math.min(INLINE_STEP_BYTES, aheadBytes);
         long needed = to - segment.baseOffset();
-        fill(segment, Math.min(layout.segmentBytes(), roundUp(needed, step)));
+        if (lastWriteWasLarge) {
+            segment.allocatedTo(Math.max(needed, segment.allocatedBytes()));
+        } else {
+            fill(segment, Math.min(layout.segmentBytes(), roundUp(needed, step)));
+        }
         return segment;
     }
 
@@ -70,7 +82,7 @@ final class Preallocator {
     /** Tells where the log ends now; starts the background task when less than half of the room is left. */
     void movedTo(long endOffset) {
         end = endOffset;
-        if (filling && !scheduled && !closed && roomAhead(endOffset) < aheadBytes / 2) {
+        if (filling && !lastWriteWasLarge && !scheduled && !closed && roomAhead(endOffset) < aheadBytes / 2) {
             scheduled = true;
             background.execute(this::run);
         }
@@ -102,7 +114,7 @@ final class Preallocator {
 
     /** Fills a little more; false when enough is there. */
     private synchronized boolean step() throws IOException {
-        long ahead = closed ? aheadBytes : roomAhead(end);
+        long ahead = closed || lastWriteWasLarge ? aheadBytes : roomAhead(end);
         if (ahead >= aheadBytes) {
             return false;
         }

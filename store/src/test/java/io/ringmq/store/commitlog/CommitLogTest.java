@@ -53,6 +53,24 @@ class CommitLogTest {
     }
 
     @Test
+    void zerosAreWrittenAheadOfSmallAppendsOnly() throws IOException {
+        Disk disk = new MemoryDisk();
+        CommitLogOptions options = OPTIONS.withSegmentBytes(16 << 20).withPreallocateBytes(2 << 20);
+        List<FrameInput> inputs = range(1, 401, 1, 10_000);
+        try (CommitLog log = CommitLog.open(disk, options, Runnable::run)) {
+            for (int from = 0; from < 400; from += 100) {
+                log.append(inputs.subList(from, from + 100));
+            }
+            assertEquals(log.endOffset(), log.segments().get(0).sizeBytes());
+            log.append(inputs.subList(400, 401));
+            assertTrue(log.segments().get(0).sizeBytes() >= log.endOffset() + (2 << 20));
+        }
+        try (CommitLog log = CommitLog.open(disk, options, Runnable::run)) {
+            inputs.forEach(input -> assertStored(log, input));
+        }
+    }
+
+    @Test
     void readsWhatWasAppendedAlsoAfterReopeningOnARealDirectory(@TempDir Path directory) throws IOException {
         List<FrameInput> inputs = new ArrayList<>(range(1, 300, 1, 1000));
         inputs.add(conf(301, 2, "a:1,b:2"));
