@@ -18,6 +18,11 @@ final class CopyClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyClient.class);
 
     static final int PART_BYTES = 1 << 20;
+
+    /** One part is under way at a time, so each costs a round trip and several changes of threads. */
+    private static final int LARGEST_PART_BYTES = 4 << 20;
+
+    private static final int PARTS_PER_SECOND = 16;
     private static final int TIMEOUT_S = 30;
     private static final int CONNECT_TIMEOUT_S = 5;
     private static final long NO_SESSION = 0;
@@ -45,7 +50,11 @@ final class CopyClient implements AutoCloseable {
 
     /** Asks for frames from an entry on. */
     CompletableFuture<GetFileResponse> log(long fromIndex) {
-        return ask(CopyOffer.LOG, fromIndex, PART_BYTES);
+        return ask(CopyOffer.LOG, fromIndex, logPartBytes());
+    }
+
+    private int logPartBytes() {
+        return (int) Math.max(PART_BYTES, Math.min(LARGEST_PART_BYTES, pace.bytesPerSecond() / PARTS_PER_SECOND));
     }
 
     /** A part of a file of the state. */

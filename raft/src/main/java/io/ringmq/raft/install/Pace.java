@@ -24,6 +24,10 @@ final class Pace {
         this.freeAtNanos = nanoClock.getAsLong();
     }
 
+    long bytesPerSecond() {
+        return bytesPerSecond;
+    }
+
     /** Waits until the bytes before these are within the rate. The work on these counts towards their time. */
     void spend(long bytes) throws InterruptedException {
         long now = nanoClock.getAsLong();
