@@ -34,6 +34,16 @@ public record Found(
         BELOW_START
     }
 
+    /** Of a replica that cannot say what lies at an offset. */
+    static Found unknownAt(long offset) {
+        return new Found(Status.NO_MATCH, List.of(), null, offset, 0, offset, -1).withOpenEnd();
+    }
+
+    /** Of a replica that does not know where the queue ends. Clients stop when they reach the end, so it lies further on. */
+    Found withOpenEnd() {
+        return new Found(status, entries, body, nextOffset, minOffset, Math.max(maxOffset, nextOffset + 1), scannedTo);
+    }
+
     Found withBody(ByteBuffer messages) {
         return new Found(status, entries, messages, nextOffset, minOffset, maxOffset, scannedTo);
     }

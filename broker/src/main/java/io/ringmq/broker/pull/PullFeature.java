@@ -36,7 +36,6 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -123,7 +122,8 @@ public final class PullFeature implements Feature.Arrivals {
         } catch (RefusedException e) {
             if (byZone && !replicas.serves() && !proposals.isLeader()) {
                 // This replica may be out of date, and a refusal suggests no other.
-                timer.after(Pulls.PARTING_HOLD_MS, () -> reply.accept(nothingAt(pull.offset())));
+                Pulled unknown = new Pulled(Verdict.ASK_LEADER, Found.unknownAt(pull.offset()), null);
+                timer.after(Pulls.PARTING_HOLD_MS, () -> reply.accept(unknown));
                 return;
             }
             Reason reason = e.refusal().reason();
@@ -134,11 +134,6 @@ public final class PullFeature implements Feature.Arrivals {
             }
             relay.passOn(request, responder);
         }
-    }
-
-    private static Pulled nothingAt(long offset) {
-        return new Pulled(
-                Verdict.NOTHING, new Found(Found.Status.AT_END, List.of(), null, offset, 0, offset, -1), null);
     }
 
     /** Empty if it is not known. Behind one address only the SDK can turn to another replica. */

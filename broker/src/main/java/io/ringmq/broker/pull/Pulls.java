@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * <p>On MOVED clients overwrite their progress, so it is answered only when it is certain: a follower may lag or have deleted
  * more than the leader, and a new leader first waits until it has applied all that was committed before it. Behind one address a
  * client cannot turn to the leader, and a consumer that reads in its zone should not: for these a follower makes sure of the end as a
- * leader does, and has the leader end resets.
+ * leader does, and has the leader end resets. If it cannot make sure, it tells no end to a pull that does not wait; if it cannot read, it
+ * answers ASK_LEADER, since a stock client repeats a refused pull at the same replica.
  */
 final class Pulls implements Operation<PullRequest, Pulled> {
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
@@ -98,7 +99,12 @@ final class Pulls implements Operation<PullRequest, Pulled> {
     void run(Call call, PullRequest request, boolean byZone, Outcome<Pulled> outcome) {
         MessageFilter filter = checks.filter(request, call.client());
         progress.commit(call, request);
-        new Pull(call, request, filter, byZone, outcome).attempt(request.offset());
+        Pull pull = new Pull(call, request, filter, byZone, outcome);
+        if (pull.isAtFollowerOfZone()) {
+            pull.guarded(() -> pull.attempt(request.offset()));
+        } else {
+            pull.attempt(request.offset());
+        }
     }
 
     /** Wakes the pulls that wait for an offset below {@code maxOffset}. */
@@ -128,7 +134,8 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         private final long holdMs;
         private final boolean byZone;
         private final Outcome<Pulled> outcome;
-        private boolean isCurrent;
+        private boolean hasTriedToCatchUp;
+        private boolean doubtsEnd;
 
         Pull(Call call, PullRequest request, MessageFilter filter, boolean byZone, Outcome<Pulled> outcome) {
             this.call = call;
@@ -140,7 +147,7 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         }
 
         void attempt(long fromOffset) {
-            if (byZone && !proposals.isLeader() && progress.pendingReset(request) != null) {
+            if (isAtFollowerOfZone() && progress.pendingReset(request) != null) {
                 // The consumer may have come from the leader, which has ended this reset.
                 proposals.afterBarrier(
                         () -> later(() -> attemptNow(fromOffset)),
@@ -150,12 +157,16 @@ final class Pulls implements Operation<PullRequest, Pulled> {
             }
         }
 
+        private boolean isAtFollowerOfZone() {
+            return byZone && !proposals.isLeader();
+        }
+
         private boolean staysHere() {
             return byZone || settings.behindOneAddress;
         }
 
         private boolean isParting() {
-            return byZone && !settings.servesZone.getAsBoolean() && !proposals.isLeader();
+            return isAtFollowerOfZone() && !settings.servesZone.getAsBoolean();
         }
 
         private void attemptNow(long fromOffset) {
@@ -183,9 +194,9 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         private void read(long fromOffset, int roomBytes) {
             Found found = find(fromOffset, roomBytes);
             if (mayTakeForTheEnd(found)) {
-                isCurrent = true;
-                Runnable again = () -> later(() -> read(fromOffset, roomBytes));
-                proposals.afterBarrier(again, again);
+                hasTriedToCatchUp = true;
+                Runnable again = () -> read(fromOffset, roomBytes);
+                proposals.afterBarrier(() -> later(again), () -> laterInDoubt(again));
                 return;
             }
             switch (found.status()) {
@@ -199,11 +210,13 @@ final class Pulls implements Operation<PullRequest, Pulled> {
 
         /** A consumer that does not wait may stop at the end, so a follower first applies what is committed, if it can. */
         private boolean mayTakeForTheEnd(Found found) {
-            return byZone
-                    && holdMs == 0
-                    && !isCurrent
-                    && found.nextOffset() == found.maxOffset()
-                    && !proposals.isLeader();
+            return holdMs == 0 && !hasTriedToCatchUp && found.nextOffset() == found.maxOffset() && isAtFollowerOfZone();
+        }
+
+        /** Goes on although this follower may lack committed messages. */
+        private void laterInDoubt(Runnable step) {
+            doubtsEnd = byZone && holdMs == 0;
+            later(step);
         }
 
         private void belowStart(Found found, long fromOffset) {
@@ -219,7 +232,7 @@ final class Pulls implements Operation<PullRequest, Pulled> {
             if (proposals.isLeader()) {
                 proposals.afterBarrier(certain, () -> later(() -> answer(Verdict.NOTHING, nothing)));
             } else if (staysHere()) {
-                proposals.afterBarrier(certain, () -> later(() -> waitOrAnswer(nothing)));
+                proposals.afterBarrier(certain, () -> laterInDoubt(() -> waitOrAnswer(nothing)));
             } else {
                 waitOrAnswer(nothing);
             }
@@ -260,7 +273,7 @@ final class Pulls implements Operation<PullRequest, Pulled> {
 
         /** The filter may have passed over messages. */
         private void answerNothing(Found nothing) {
-            answer(nothing.nextOffset() > request.offset() ? Verdict.AGAIN : Verdict.NOTHING, nothing);
+            answer(doubtsEnd || nothing.nextOffset() > request.offset() ? Verdict.AGAIN : Verdict.NOTHING, nothing);
         }
 
         private void answerWhenRoom(Found found, long fromOffset) {
@@ -293,7 +306,7 @@ final class Pulls implements Operation<PullRequest, Pulled> {
 
         private void answerWithMessages(Found found, long fromOffset, int roomBytes) {
             try (PooledBody memory = found.body() == null ? new PooledBody(roomBytes) : null) {
-                outcome.done(new Pulled(Verdict.MESSAGES, reader.handOut(request, found, memory), memory));
+                outcome.done(new Pulled(Verdict.MESSAGES, told(reader.handOut(request, found, memory)), memory));
             } catch (OffsetRemovedException e) {
                 LOG.debug("{} begins further on by now", request.queue(), e);
                 later(() -> read(fromOffset, Integer.MAX_VALUE));
@@ -301,7 +314,11 @@ final class Pulls implements Operation<PullRequest, Pulled> {
         }
 
         private void answer(Verdict verdict, Found found) {
-            outcome.done(new Pulled(verdict, found, null));
+            outcome.done(new Pulled(verdict, verdict == Verdict.MOVED ? found : told(found), null));
+        }
+
+        private Found told(Found found) {
+            return doubtsEnd ? found.withOpenEnd() : found;
         }
 
         private void later(Runnable step) {
@@ -312,10 +329,18 @@ final class Pulls implements Operation<PullRequest, Pulled> {
             try {
                 step.run();
             } catch (RefusedException e) {
-                outcome.refused(e.refusal());
+                fail(e.refusal());
             } catch (RuntimeException e) {
                 LOG.error("pull of {} failed", request.queue(), e);
-                outcome.refused(new Refusal(Reason.FAILED, "the broker failed on this pull: " + e));
+                fail(new Refusal(Reason.FAILED, "the broker failed on this pull: " + e));
+            }
+        }
+
+        private void fail(Refusal refusal) {
+            if (isAtFollowerOfZone()) {
+                answer(Verdict.ASK_LEADER, Found.unknownAt(request.offset()));
+            } else {
+                outcome.refused(refusal);
             }
         }
     }

@@ -19,6 +19,9 @@ import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.store.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -166,7 +169,8 @@ class ZonePullsTest {
                         .nextBeginOffset());
         Reply unknown = pull("a", "made-meanwhile", 3, 15_000);
         pass(Pulls.PARTING_HOLD_MS);
-        assertEquals(0, suggested(unknown, ResponseCode.PULL_NOT_FOUND));
+        assertEquals(0, suggested(unknown, ResponseCode.PULL_RETRY_IMMEDIATELY));
+        assertNoEnd(3, unknown.answer(ResponseCode.PULL_RETRY_IMMEDIATELY));
     }
 
     @Test
@@ -200,6 +204,34 @@ class ZonePullsTest {
     }
 
     @Test
+    void aFollowerThatCannotCatchUpTellsNoEndToAPullThatDoesNotWait() {
+        ring.stepDown();
+        assertNoEnd(1, pull("a", "t", 0, 0).answer(ResponseCode.SUCCESS));
+        assertNoEnd(1, pull("a", "t", 1, 0).answer(ResponseCode.PULL_RETRY_IMMEDIATELY));
+        assertNoEnd(7, pull("a", "t", 7, 0).answer(ResponseCode.PULL_RETRY_IMMEDIATELY));
+        follow();
+        Command current = pull("a", "t", 1, 0).answer(ResponseCode.PULL_NOT_FOUND);
+        assertEquals(1, PullMessageResponseHeader.parse(current).maxOffset());
+    }
+
+    private static void assertNoEnd(long nextOffset, Command answer) {
+        PullMessageResponseHeader header = PullMessageResponseHeader.parse(answer);
+        assertEquals(nextOffset, header.nextBeginOffset());
+        assertTrue(header.maxOffset() > nextOffset);
+    }
+
+    @Test
+    void aFollowerThatCannotReadAMessageSendsItsConsumerToTheLeader() throws IOException {
+        follow();
+        try (DiskFile file = ring.files.open("commitlog/%020d".formatted(0))) {
+            file.write(new ByteBuffer[] {ByteBuffer.allocate((int) file.size())}, 0);
+        }
+        Reply reply = pull("a", "t", 0, 15_000);
+        assertEquals(0, suggested(reply, ResponseCode.PULL_RETRY_IMMEDIATELY));
+        assertNoEnd(0, reply.answer(ResponseCode.PULL_RETRY_IMMEDIATELY));
+    }
+
+    @Test
     void aResetIsToldOnlyByAReplicaThatIsCurrent() {
         tells(FIRST, "b", true);
         ring.handle(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, new ResetOffsetHeader("cg", "t", 0, 0L, 0, true))
@@ -208,7 +240,7 @@ class ZonePullsTest {
         ring.stepDown();
         Command fromAnother =
                 ZoneFields.from("a", Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 1, "*")));
-        ring.handle(fromAnother, new FakeConnection(50_002)).answer(ResponseCode.PULL_NOT_FOUND);
+        ring.handle(fromAnother, new FakeConnection(50_002)).answer(ResponseCode.PULL_RETRY_IMMEDIATELY);
         follow();
         ring.handle(fromAnother, new FakeConnection(50_002)).answer(ResponseCode.PULL_OFFSET_MOVED);
     }
