@@ -25,12 +25,13 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *  requests under way         what waits goes out
- *  fewer than EAGER_REQUESTS  at once, however little it is
+ *  few                        at once, however little it is
  *  fewer than maxRequests     when it fills a batch, or has waited for the linger
  *  maxRequests                when an answer comes
  * </pre>
  *
- * <p>Counts are per broker. A lane with a queue of its own has one request under way at a time: the next goes out when
+ * <p>{@code maxRequests} is per broker; {@link RequestsUnderWay} says what is few.
+ * A lane with a queue of its own has one request under way at a time: the next goes out when
  * the one before is settled, so that retries change no order.
  *
  * <p>A request runs until the deadline of its most urgent message; then the others go back to the front. If a broker
@@ -38,9 +39,6 @@ import org.slf4j.LoggerFactory;
  * batches out, as a rule the I/O thread: a request has to get there anyway, and until it does, more messages come.
  */
 final class BatchLane {
-    /** More would make batches smaller, fewer would leave the broker idle while an answer travels. */
-    static final int EAGER_REQUESTS = 2;
-
     private static final Logger LOG = LoggerFactory.getLogger(BatchLane.class);
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -49,10 +47,10 @@ final class BatchLane {
     private final LeastLoaded spread;
     private final BatchLimits limits;
     private final ArrayDeque<PendingMessage> waiting = new ArrayDeque<>();
+    private final RequestsUnderWay underWay = new RequestsUnderWay();
     private long waitingBytes;
     private long firstDeadlineMs = NEVER;
     private long wakeMs = NEVER;
-    private int underWay;
     private boolean sending;
     private boolean retired;
 
@@ -87,13 +85,13 @@ final class BatchLane {
 
     /** Takes no more messages if there are none; false if there are. */
     synchronized boolean retire() {
-        retired = retired || (waiting.isEmpty() && underWay == 0 && !sending);
+        retired = retired || (waiting.isEmpty() && underWay.count() == 0 && !sending);
         return retired;
     }
 
     private void send() {
-        for (List<PendingMessage> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
-            new Request(batch).start();
+        for (Request request = nextRequest(); request != null; request = nextRequest()) {
+            request.start();
         }
     }
 
@@ -107,14 +105,13 @@ final class BatchLane {
         send();
     }
 
-    /** What goes into the next request; nothing if there may be none now. */
-    private synchronized List<PendingMessage> nextBatch() {
+    /** Null if there may be none now. */
+    private synchronized @Nullable Request nextRequest() {
         if (!maySend()) {
             sending = false;
             wakeInTime();
-            return List.of();
+            return null;
         }
-        underWay++;
         PendingMessage first = waiting.removeFirst();
         List<PendingMessage> batch = new ArrayList<>(Math.min(waiting.size() + 1, limits.maxMessages()));
         batch.add(first);
@@ -127,7 +124,9 @@ final class BatchLane {
             batch.add(waiting.removeFirst());
         }
         batch.forEach(message -> waitingBytes -= message.sizeBytes());
-        return batch;
+        Request request = new Request(batch);
+        underWay.started(request.sinceMs);
+        return request;
     }
 
     private boolean maySend() {
@@ -136,13 +135,19 @@ final class BatchLane {
             return false;
         }
         if (key.queue() != null) {
-            return underWay == 0;
+            return underWay.count() == 0;
         }
-        int brokers = spread.brokers();
-        if (underWay < brokers * Math.min(EAGER_REQUESTS, limits.maxRequests())) {
-            return true;
-        }
-        return underWay < brokers * limits.maxRequests() && (isFull() || lingerEndMs(first) <= lanes.nowMs());
+        long nowMs = lanes.nowMs();
+        return hasRoom() && (isFull() || dueMs(first, nowMs) <= nowMs);
+    }
+
+    private boolean hasRoom() {
+        return underWay.count() < spread.brokers() * limits.maxRequests();
+    }
+
+    /** When a batch that is not full goes out, unless an answer comes first. */
+    private long dueMs(PendingMessage first, long nowMs) {
+        return Math.min(lingerEndMs(first), underWay.eagerFromMs(spread.brokers(), nowMs));
     }
 
     private boolean isFull() {
@@ -160,8 +165,8 @@ final class BatchLane {
             firstDeadlineMs = NEVER;
             return;
         }
-        boolean lingers = key.queue() == null && underWay < spread.brokers() * limits.maxRequests();
-        long neededMs = lingers ? Math.min(firstDeadlineMs, lingerEndMs(first)) : firstDeadlineMs;
+        boolean lingers = key.queue() == null && hasRoom();
+        long neededMs = lingers ? Math.min(firstDeadlineMs, dueMs(first, lanes.nowMs())) : firstDeadlineMs;
         if (neededMs >= wakeMs) {
             return;
         }
@@ -236,12 +241,13 @@ final class BatchLane {
         }
     }
 
-    private synchronized void requestEnded() {
-        underWay--;
+    private synchronized void requestEnded(Request request) {
+        underWay.ended(request.sinceMs);
     }
 
     /** One request under way, with its retries. */
     private final class Request implements BiFunction<List<MessageQueue>, Set<String>, MessageQueue> {
+        private final long sinceMs = lanes.nowMs();
         private List<PendingMessage> batch;
         private long deadlineMs;
         private @Nullable MessageQueue taken;
@@ -312,7 +318,7 @@ final class BatchLane {
             giveBack();
             List<PendingMessage> failed = receipt == null ? putBackFrom(MessageSender.unwrap(failure)) : List.of();
             (receipt == null ? failed : batch).forEach(PendingMessage::settle);
-            requestEnded();
+            requestEnded(this);
             sendUnlessOtherDoes();
             if (receipt != null) {
                 succeed(receipt);
