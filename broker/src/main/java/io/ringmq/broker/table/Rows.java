@@ -43,8 +43,6 @@ public final class Rows implements StatePart, Compaction {
     /** What a row takes in the store beside its message and two copies of its key. */
     private static final int ROW_BYTES = 64;
 
-    private static final Slot NO_ROW = new Slot(0, -1, 0, true, 0);
-
     private final StateStore store;
     /** Those that have or had messages. */
     private final Map<String, TopicRows> topics = new ConcurrentHashMap<>();
@@ -52,8 +50,7 @@ public final class Rows implements StatePart, Compaction {
     private final AtomicLong bytes = new AtomicLong();
     private final RowView view;
 
-    /** What the store does not show before the end of the run, by key of the slot; as many as the run has records at most. */
-    private Map<ByteBuffer, Slot> slotsOfRun = new HashMap<>();
+    private final Slots slots;
 
     private final Set<TopicRows.Queue> queuesOfEntry = new LinkedHashSet<>();
     private final Set<TopicRows.Queue> queuesOfRun = new HashSet<>();
@@ -63,6 +60,7 @@ public final class Rows implements StatePart, Compaction {
 
     private Rows(StateStore store, SharedState shared) {
         this.store = store;
+        this.slots = new Slots(store, Slots.CACHE_BYTES);
         this.view = new RowView(store, shared, topics);
     }
 
@@ -123,17 +121,8 @@ public final class Rows implements StatePart, Compaction {
 
     /** The version of a key as applied; 0 if it is absent or deleted. */
     public long version(Topic topic, String key) {
-        Slot slot = slot(RowKeys.slot(topic.id(), StateKeys.name(key)));
+        Slot slot = slots.get(topic.id(), StateKeys.name(key));
         return slot.tombstone() ? 0 : slot.offset() + 1;
-    }
-
-    private Slot slot(byte[] slotKey) {
-        Slot slot = slotsOfRun.get(ByteBuffer.wrap(slotKey));
-        if (slot != null) {
-            return slot;
-        }
-        byte[] stored = store.get(Family.ROW_KEYS, slotKey);
-        return stored == null ? NO_ROW : Slot.decode(stored);
     }
 
     @Override
@@ -144,8 +133,8 @@ public final class Rows implements StatePart, Compaction {
         byte[] key = StateKeys.name(message.properties().wholeKeys());
         String properties = message.properties().text();
         boolean tombstone = RowProperties.isTombstone(properties, message.bodyBytes());
-        Slot before = slot(RowKeys.slot(topic.id(), key));
-        if (!before.equals(NO_ROW)) {
+        Slot before = slots.get(topic.id(), key);
+        if (!before.equals(Slots.NO_ROW)) {
             remove(batch, queue.topic(), key, before);
         } else if (tombstone) {
             return;
@@ -164,9 +153,7 @@ public final class Rows implements StatePart, Compaction {
 
     private void add(StateBatch batch, TopicRows.Queue queue, byte[] key, Slot slot, byte[] row) {
         int topicId = queue.topic().id();
-        byte[] slotKey = RowKeys.slot(topicId, key);
-        batch.put(Family.ROW_KEYS, slotKey, slot.encode());
-        slotsOfRun.put(ByteBuffer.wrap(slotKey), slot);
+        slots.put(batch, topicId, key, slot);
         batch.put(Family.ROWS, RowKeys.row(topicId, queue.id, slot.offset()), row);
         if (slot.tombstone()) {
             batch.put(Family.ROW_KEYS, RowKeys.tombstone(topicId, queue.id, slot.offset()), key);
@@ -231,7 +218,7 @@ public final class Rows implements StatePart, Compaction {
         if (find(expiry.topic(), expiry.topicId()) == null) {
             return new Skipped();
         }
-        Slot slot = slot(RowKeys.slot(expiry.topicId(), StateKeys.name(expiry.key())));
+        Slot slot = slots.get(expiry.topicId(), StateKeys.name(expiry.key()));
         boolean same = slot.queueId() == expiry.queueId() && slot.offset() == expiry.offset();
         return same && slot.expiresMs() != 0 ? new Applied(true) : new Skipped();
     }
@@ -254,15 +241,13 @@ public final class Rows implements StatePart, Compaction {
         boolean dropped = false;
         for (RowCommand.Tombstone tombstone : drop.tombstones()) {
             byte[] key = StateKeys.name(tombstone.key());
-            byte[] slotKey = RowKeys.slot(topic.id(), key);
-            Slot slot = slot(slotKey);
-            if (!slot.equals(NO_ROW)
+            Slot slot = slots.get(topic.id(), key);
+            if (!slot.equals(Slots.NO_ROW)
                     && slot.tombstone()
                     && slot.queueId() == drop.queueId()
                     && slot.offset() == tombstone.offset()) {
                 remove(batch, topic, key, slot);
-                batch.delete(Family.ROW_KEYS, slotKey);
-                slotsOfRun.put(ByteBuffer.wrap(slotKey), NO_ROW);
+                slots.delete(batch, topic.id(), key);
                 TopicRows.Queue queue = topic.queue(slot.queueId());
                 change(queue, queue.applied.dropping(slot.offset()));
                 dropped = true;
@@ -297,10 +282,10 @@ public final class Rows implements StatePart, Compaction {
 
     @Override
     public void published() {
-        if (queuesOfRun.isEmpty() && slotsOfRun.isEmpty()) {
+        slots.published();
+        if (queuesOfRun.isEmpty()) {
             return;
         }
-        slotsOfRun = new HashMap<>();
         queuesOfRun.forEach(queue -> queue.written = queue.applied);
         if (queuesOfRun.stream().anyMatch(queue -> queue.applied.tombstones() > 0)) {
             tombstoneListener.run();

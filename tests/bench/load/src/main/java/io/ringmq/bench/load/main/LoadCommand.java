@@ -107,8 +107,8 @@ final class LoadCommand implements Callable<Integer> {
                         new Bodies(session, options.bytes, options.bodies),
                         phases,
                         timeline,
-                        options.threads(1),
-                        options.workload == WorkloadKind.GET);
+                        new ClosedLoop.TableUse(
+                                options.threads(1), options.keys, options.workload == WorkloadKind.GET));
             case PACED, STREAM, READ -> throw new IllegalStateException(options.workload + " has no windows");
         };
     }

@@ -117,6 +117,9 @@ final class LoadOptions {
     @Option(names = "--groups", defaultValue = "1", description = "consumer groups of flow, latency and drain")
     int groups;
 
+    @Option(names = "--keys", defaultValue = "256", description = "of each thread of put and get (${DEFAULT-VALUE})")
+    int keys;
+
     @Option(names = "--connections", defaultValue = "1", description = "client instances that the threads share")
     int connections;
 

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * bounded depth. A message belongs to the window in which it is acknowledged.
  */
 public final class ClosedLoop implements Workload {
-    private static final int KEYS_PER_THREAD = 256;
 
     private final Runnable closeClients;
     private final List<? extends Loop> loops;
@@ -55,12 +54,14 @@ public final class ClosedLoop implements Workload {
                 timeline);
     }
 
-    /** Threads that each put, or get, one of {@value #KEYS_PER_THREAD} keys of their own at a time. */
-    public static ClosedLoop table(
-            KeyValues table, Bodies values, Phases phases, Timeline timeline, int threads, boolean reads) {
-        List<TableLoop> loops = IntStream.range(0, threads)
+    /** Who uses a table, and how. */
+    public record TableUse(int threads, int keysPerThread, boolean reads) {}
+
+    /** Threads that each put, or get, one of their own keys at a time. */
+    public static ClosedLoop table(KeyValues table, Bodies values, Phases phases, Timeline timeline, TableUse use) {
+        List<TableLoop> loops = IntStream.range(0, use.threads())
                 .mapToObj(i -> new TableLoop(
-                        table, values.source(i), timeline, new TableLoop.Share(i, KEYS_PER_THREAD, reads)))
+                        table, values.source(i), timeline, new TableLoop.Share(i, use.keysPerThread(), use.reads())))
                 .toList();
         return new ClosedLoop(table::close, loops, 1, phases, timeline);
     }
