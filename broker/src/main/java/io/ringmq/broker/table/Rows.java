@@ -21,9 +21,11 @@ import io.ringmq.store.state.Family;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +53,9 @@ public final class Rows implements StatePart, Compaction {
     private final RowView view;
 
     private final Slots slots;
+
+    /** Deleted behind the new rows of the entry: RocksDB inserts a key without a search if it follows the one before. */
+    private final List<byte[]> replacedInEntry = new ArrayList<>();
 
     private final Set<TopicRows.Queue> queuesOfEntry = new LinkedHashSet<>();
     private final Set<TopicRows.Queue> queuesOfRun = new HashSet<>();
@@ -166,7 +171,7 @@ public final class Rows implements StatePart, Compaction {
 
     /** Removes all of a row but its slot. */
     private void remove(StateBatch batch, TopicRows topic, byte[] key, Slot slot) {
-        batch.delete(Family.ROWS, RowKeys.row(topic.id(), slot.queueId(), slot.offset()));
+        replacedInEntry.add(RowKeys.row(topic.id(), slot.queueId(), slot.offset()));
         if (slot.tombstone()) {
             batch.delete(Family.ROW_KEYS, RowKeys.tombstone(topic.id(), slot.queueId(), slot.offset()));
         } else if (slot.expiresMs() != 0) {
@@ -270,6 +275,10 @@ public final class Rows implements StatePart, Compaction {
 
     @Override
     public void endOfEntry(StateBatch batch, long index) {
+        if (!replacedInEntry.isEmpty()) {
+            replacedInEntry.forEach(row -> batch.delete(Family.ROWS, row));
+            replacedInEntry.clear();
+        }
         if (queuesOfEntry.isEmpty()) {
             return;
         }

@@ -9,6 +9,8 @@ import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,6 +72,9 @@ final class RocksInstance implements AutoCloseable {
     /** Of a Bloom filter for each key: one in a hundred lookups of a key that is absent reads a block. */
     private static final int BLOOM_BITS = 10;
 
+    /** With which every key of {@link Family#PRODUCERS} begins. */
+    private static final int PRODUCER_ID_BYTES = 16;
+
     /** Stores of this process that are open. */
     private static final AtomicInteger OPEN = new AtomicInteger();
 
@@ -108,13 +113,16 @@ final class RocksInstance implements AutoCloseable {
         ColumnFamilyOptions rowKeys =
                 familyOptions(options, inParts(cache).setFilterPolicy(bloom).setPartitionFilters(true));
         ColumnFamilyOptions rows = index(valuesApart(familyOptions(options, inParts(cache))));
+        ColumnFamilyOptions producers = familyOptions(insertingByProducer(), options, table(cache));
         DBOptions dbOptions = dbOptions(options, guard);
-        List<AutoCloseable> natives = List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, dbOptions);
+        List<AutoCloseable> natives =
+                List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, producers, dbOptions);
         Function<Family, ColumnFamilyDescriptor> descriptors = family -> new ColumnFamilyDescriptor(
                 nameOf(family),
                 switch (family) {
                     case TIMERS -> timers;
                     case QUEUE_INDEX, KEY_INDEX -> index;
+                    case PRODUCERS -> producers;
                     case ROW_KEYS -> rowKeys;
                     case ROWS -> rows;
                     default -> ordinary;
@@ -169,9 +177,20 @@ final class RocksInstance implements AutoCloseable {
     }
 
     private static ColumnFamilyOptions familyOptions(RocksOptions options, BlockBasedTableConfig table) {
+        return familyOptions(new ColumnFamilyOptions(), options, table);
+    }
+
+    /** An insert searches from the last one of the same producer, which is close by. The Java API has no setter for that. */
+    private static ColumnFamilyOptions insertingByProducer() {
+        Properties hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + PRODUCER_ID_BYTES);
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints));
+    }
+
+    private static ColumnFamilyOptions familyOptions(
+            ColumnFamilyOptions family, RocksOptions options, BlockBasedTableConfig table) {
         // The bound on all families together decides when to flush, not the one of a single family.
-        return new ColumnFamilyOptions()
-                .setTableFormatConfig(table)
+        return family.setTableFormatConfig(table)
                 .setWriteBufferSize(options.memtableBytes())
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
