@@ -186,7 +186,7 @@ archive_classes() {
   set_server_command broker io.ringmq.broker.main.BrokerMain
   java "-XX:ArchiveClassesAtExit=$archive" "${server_command[@]:1}" --config "$work/broker.properties" >"$work/log" 2>&1 &
   pid=$!
-  until grep -q ' leads ' "$work/log" || ! kill -0 "$pid" 2>/dev/null || [ $((tries += 1)) -gt 300 ]; do
+  until grep -qs ' leads ' "$work/log" || ! kill -0 "$pid" 2>/dev/null || [ $((tries += 1)) -gt 300 ]; do
     sleep 0.1
   done
   rm -f client/cli/target/classes.{jsa,lst}

@@ -8,6 +8,9 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where this node and its clients are. A zone that is not known is the empty text.
@@ -22,6 +25,7 @@ public record Zones(String own, List<Network> networks) {
     /** Each pull is compared with them. */
     static final int MAX_NETWORKS = 256;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Zones.class);
     private static final String NO_ZONE = "none";
 
     static final Key<List<Network>> NETWORKS = Key.plain(
@@ -41,7 +45,21 @@ public record Zones(String own, List<Network> networks) {
     }
 
     static Zones of(Settings values) {
-        return new Zones(MonitoringSettings.of(values).zone(), values.get(NETWORKS));
+        Zones zones = new Zones(MonitoringSettings.of(values).zone(), values.get(NETWORKS));
+        zones.warning().ifPresent(LOG::warn);
+        return zones;
+    }
+
+    /** Why the table sends no consumer to this node; empty if it does, or if there is no table. */
+    Optional<String> warning() {
+        if (networks.isEmpty() || (!own.isEmpty() && networks.stream().anyMatch(network -> network.zone.equals(own)))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                own.isEmpty()
+                        ? "zoneNetworks is set and zone is not, so no consumer reads here as in its own zone; set zone"
+                        : "zoneNetworks has no network in this node's zone '" + own
+                                + "', so it sends no consumer here; compare the names");
     }
 
     /** Whether this node has a zone or a table. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.util.NetUtil;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,16 @@ class ZonesTest {
         assertEquals("", zoneOf(table, "10.1.9.1"));
         assertEquals("", zoneOf(table, "fd00:2::7"));
         assertEquals("", zoneOf("0.0.0.0/0=a", "::1"));
+    }
+
+    @Test
+    void aTableThatSendsNobodyHereIsWarnedOf() {
+        List<Zones.Network> table = Zones.parseNetworks("10.0.0.0/8=a,10.1.0.0/16=none");
+        assertTrue(new Zones("", table).warning().orElseThrow().endsWith("set zone"));
+        assertTrue(new Zones("A", table).warning().orElseThrow().contains("zone 'A'"));
+        assertEquals(Optional.empty(), new Zones("a", table).warning());
+        assertEquals(Optional.empty(), new Zones("a", List.of()).warning());
+        assertEquals(Optional.empty(), Zones.NONE.warning());
     }
 
     @Test
