@@ -36,7 +36,10 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
         ResultSections plain = new ResultSections(measured);
         sections.put("cold", ComparisonSections.byWindow(cold));
         sections.put("comparisons", ComparisonSections.byWorkload(peers));
-        sections.put("secure", secured(new Results(measured).with(Result.SETUP, Result.SECURE)));
+        String secured = secured(new Results(measured).with(Result.SETUP, Result.SECURE));
+        if (!secured.isEmpty()) {
+            sections.put("secure", "## With TLS and access control, on loopback\n\n" + secured);
+        }
         sections.put("scale", ComparisonSections.byWorkload(scale));
         sections.put("alone", new ResultSections(results.all()).alone());
         sections.put("old-data", OldDataSection.of(measured));
