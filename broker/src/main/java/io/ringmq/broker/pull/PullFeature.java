@@ -6,6 +6,7 @@ import io.ringmq.broker.feature.Feature;
 import io.ringmq.broker.feature.LeaderRelay;
 import io.ringmq.broker.feature.Operation;
 import io.ringmq.broker.feature.Proposals;
+import io.ringmq.broker.feature.Refusal;
 import io.ringmq.broker.feature.Refusal.Reason;
 import io.ringmq.broker.feature.RefusedException;
 import io.ringmq.broker.feature.RemotingCall;
@@ -179,7 +180,7 @@ public final class PullFeature implements Feature.Arrivals {
         Command answer = request.reply(codeOf(pulled.verdict()), found.status().name())
                 .withHeader(new PullMessageResponseHeader(
                         suggested, found.nextOffset(), found.minOffset(), found.maxOffset()));
-        answer = zone.isEmpty() ? answer : ZoneFields.suggestedByZone(answer);
+        answer = zone.isEmpty() ? answer : ZoneFields.suggestedByZone(namingLeader(answer, suggested));
         if (pulled.verdict() == Verdict.MESSAGES) {
             counted.pulled(
                     seenFromHere(zone), proposals.isLeader(), found.entries().size(), found.bytes());
@@ -189,6 +190,13 @@ public final class PullFeature implements Feature.Arrivals {
         } else {
             responder.reply(found.body() == null ? answer : answer.withBody(found.body()));
         }
+    }
+
+    /** A follower tells a consumer that it sends away where the leader is: the SDK may take this very node for it. */
+    private Command namingLeader(Command answer, long suggested) {
+        Refusal notLeading = hint.isOwn(suggested) ? null : proposals.notLeading();
+        String leader = notLeading == null ? null : notLeading.leader();
+        return leader == null ? answer : answer.withField(LeaderFields.ADDRESS, leader);
     }
 
     private ClientZone seenFromHere(String zone) {
@@ -215,6 +223,11 @@ public final class PullFeature implements Feature.Arrivals {
     @Override
     public void leaderStarted() {
         replicas.leaderStarted();
+    }
+
+    @Override
+    public void leaderElsewhere() {
+        replicas.leaderChanged();
     }
 
     @Override

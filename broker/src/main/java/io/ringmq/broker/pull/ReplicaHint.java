@@ -30,16 +30,28 @@ public final class ReplicaHint {
         boolean isHere = zone.equals(replicas.zones().own());
         if (!group.isLeader()) {
             boolean stays = isHere && replicas.serves() && pulled.verdict() != Verdict.ASK_LEADER;
-            return stays ? ownId : RingIdentity.LEADER_ID;
+            return stays ? ownId : leaderId();
         }
         List<RaftPeer> near = replicas.readyIn(zone);
         // A reset ends where it was told: a follower would tell it once more.
         if (!isHere && !near.isEmpty() && pulled.verdict() != Verdict.MOVED) {
             return BrokerIds.of(near.get(Math.floorMod(queue.topic().hashCode() + queue.queueId(), near.size())));
         }
-        // In an old route id 0 is the former leader. A client with a new route does not find this id, and takes the
-        // leader.
-        return replicas.isNewLeader() ? ownId : RingIdentity.LEADER_ID;
+        return leaderId();
+    }
+
+    /**
+     * In an old route id 0 is the former leader, and the new one has its own id. A client with a new route does not find that id, and
+     * takes id 0.
+     */
+    private long leaderId() {
+        RaftPeer leader = replicas.hasNewLeader() ? group.leader() : null;
+        return leader == null ? RingIdentity.LEADER_ID : BrokerIds.of(leader);
+    }
+
+    /** Whether a suggestion names this replica by its own id. */
+    boolean isOwn(long brokerId) {
+        return brokerId == ownId;
     }
 
     /** For any other. */

@@ -110,13 +110,17 @@ public final class ZoneReplicas {
         return readyByZone.getOrDefault(zone, List.of());
     }
 
-    /** Whether this node leads, and clients may still have a route in which another does. */
-    boolean isNewLeader() {
+    /** Whether clients may still have a route with another leader. */
+    boolean hasNewLeader() {
         return uptimeMs.getAsLong() < newLeaderUntilMs;
     }
 
-    void leaderStarted() {
+    void leaderChanged() {
         newLeaderUntilMs = uptimeMs.getAsLong() + LATELY_MS;
+    }
+
+    void leaderStarted() {
+        leaderChanged();
         if (zones.areKnown()) {
             ask();
         }

@@ -2,6 +2,7 @@ package io.ringmq.broker.pull;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.config.Zones;
@@ -13,6 +14,7 @@ import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.raft.rpc.Introduction;
 import io.ringmq.raft.rpc.Introduction.Reading;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
@@ -25,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,9 +82,11 @@ class ZonePullsTest {
         return group.introductions.own().reading();
     }
 
+    /** For so long that all routes have the leader. */
     private void follow() {
         group.stats().leaders().heard(group.term(), 1);
         group.follow(FIRST);
+        pass(ZoneReplicas.LATELY_MS);
     }
 
     @Test
@@ -137,10 +142,35 @@ class ZonePullsTest {
         assertEquals(0, suggested("a"));
     }
 
+    /** In the route of these consumers id 0 may be this very node, or one that has died. */
+    @Test
+    void aFollowerNamesANewLeaderByItsOwnId() {
+        group.stats().leaders().heard(group.term(), 1);
+        group.follow(FIRST);
+        assertEquals(BrokerIds.of(FIRST), suggested(""));
+        assertEquals(ownId, suggested("a"));
+        group.candidacy().withhold("maintenance").join();
+        pass(ZoneReplicas.LOOK_EVERY_MS);
+        assertEquals(BrokerIds.of(FIRST), suggested("a"));
+        pass(ZoneReplicas.LATELY_MS);
+        assertEquals(0, suggested("a"));
+    }
+
+    @Test
+    void aFollowerTellsThoseThatItSendsAwayWhereTheLeaderIs() {
+        assertNull(toldLeader("b"));
+        follow();
+        assertEquals(TestRing.ADDRESS.getHostString() + ":" + TestRing.ADDRESS.getPort(), toldLeader("b"));
+        assertNull(toldLeader("a"));
+    }
+
+    private @Nullable String toldLeader(String zone) {
+        return pull(zone, "t", 0, 0).answer(ResponseCode.SUCCESS).fields().get(LeaderFields.ADDRESS);
+    }
+
     @Test
     void aFollowerKeepsTheConsumersOfItsZoneOnly() {
         follow();
-        pass(ZoneReplicas.LOOK_EVERY_MS);
         assertEquals(new Reading("a", true, false), told());
         assertEquals(ownId, suggested("a"));
         assertEquals(0, suggested("b"));
@@ -178,7 +208,7 @@ class ZonePullsTest {
         group.stats().leaders().heard(group.term(), group.log().storedIndex() + 1);
         group.follow(FIRST);
         pass(ZoneReplicas.GRACE_MS + ZoneReplicas.LOOK_EVERY_MS);
-        assertEquals(0, suggested("a"));
+        assertEquals(BrokerIds.of(FIRST), suggested("a"));
     }
 
     @Test

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public final class LeaderFields {
-    /** In a response with code 14: the client address of the leader, {@code host:port}. */
+    /**
+     * The client address of the leader, {@code host:port}: in a response with code 14, and in a follower's answer to a pull that sends a
+     * consumer with a zone to the leader.
+     */
     public static final String ADDRESS = "leaderAddr";
 
     /**
