@@ -1,12 +1,15 @@
 package io.ringmq.client.call;
 
 import io.ringmq.client.internal.Internal;
+import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +37,7 @@ public final class ZonePulls {
     /** Beyond, all are forgotten, and each queue asks its leader once. */
     private static final int MAX_SUGGESTIONS = 65_536;
 
+    private static final long LEADER_ID = 0;
     private static final Logger LOG = LoggerFactory.getLogger(ZonePulls.class);
 
     private final LeaderCalls calls;
@@ -54,8 +58,21 @@ public final class ZonePulls {
         CompletableFuture<Command> answer = brokerId == null
                 ? atLeader(limits, queue, request)
                 : calls.route(queue.topic(), false)
-                        .thenCompose(route -> at(route.replica(queue.brokerName(), brokerId), limits, queue, request));
+                        .thenCompose(
+                                route -> at(besideLeader(route, queue.brokerName(), brokerId), limits, queue, request));
         return answer.thenApply(pulled -> remember(queue, pulled));
+    }
+
+    /**
+     * The address of a suggested replica; null if a call to the leader would begin there anyway. A route has the node that led when it was
+     * made under id 0 only, so that is the one for an id that it lacks.
+     */
+    private @Nullable String besideLeader(TopicRouting route, String ring, long brokerId) {
+        String routedLeader = route.replica(ring, LEADER_ID);
+        String named = route.replica(ring, brokerId);
+        String address = named == null ? routedLeader : named;
+        String learned = calls.routes().learnedLeader(ring);
+        return Objects.equals(address, learned == null ? routedLeader : learned) ? null : address;
     }
 
     private CompletableFuture<Command> atLeader(CallLimits limits, MessageQueue queue, Command request) {
@@ -101,10 +118,19 @@ public final class ZonePulls {
             if (suggested.size() >= MAX_SUGGESTIONS) {
                 suggested.clear();
             }
-            if (brokerId != 0) {
+            forgetOtherLeader(queue.brokerName(), answer.fields().get(LeaderFields.ADDRESS));
+            if (brokerId != LEADER_ID) {
                 suggested.put(queue, brokerId);
             }
         }
         return answer;
+    }
+
+    /** The one that is told is not learned instead: it may be of a release that does not tell when it has ceased to lead. */
+    private void forgetOtherLeader(String ring, @Nullable String told) {
+        String learned = told == null ? null : calls.routes().learnedLeader(ring);
+        if (learned != null && !learned.equals(told)) {
+            calls.routes().forgetLeader(ring, learned);
+        }
     }
 }

@@ -1,11 +1,13 @@
 package io.ringmq.client.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ringmq.client.fake.FakeNameserver;
 import io.ringmq.client.fake.FakeNode;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.protocol.Command;
@@ -84,6 +86,40 @@ class ZonePullsTest {
         assertEquals("LL", pull(2));
         answers(leader, ResponseCode.PULL_NOT_FOUND, 4711, true);
         assertEquals("LL", pull(2));
+    }
+
+    /** A route has the node that led under id 0 only, so it lacks the id that the node has as a follower. */
+    @Test
+    void findsTheFormerLeaderInAnOldRoute() {
+        nameserver.route("T", "r0", 1, follower.address(), leader.address());
+        network.calls().routes().learnLeader("r0", leader.address());
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 4711, true);
+        answers(follower, ResponseCode.PULL_NOT_FOUND, 4711, true);
+        assertEquals("LFF", pull(3));
+    }
+
+    /** A follower serves pulls, so no refusal corrects a client that takes it for the leader. */
+    @Test
+    void stopsTakingAFollowerForTheLeader() {
+        network.calls().routes().learnLeader("r0", follower.address());
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 0, true);
+        follower.on(
+                RequestCode.PULL_MESSAGE,
+                (request, responder) ->
+                        responder.reply(ZoneFields.suggestedByZone(request.reply(ResponseCode.PULL_NOT_FOUND, "F")
+                                .withHeader(new PullMessageResponseHeader(0, 0, 0, 0))
+                                .withField(LeaderFields.ADDRESS, leader.address()))));
+        assertEquals("FLL", pull(3));
+        assertNull(network.calls().routes().learnedLeader("r0"));
+    }
+
+    @Test
+    void asksALeaderThatIsSuggestedAndFailsOnlyOnce() {
+        answers(leader, ResponseCode.PULL_NOT_FOUND, 4711, true);
+        assertEquals("L", pull(1));
+        answers(leader, ResponseCode.SYSTEM_BUSY, 0, false);
+        assertEquals("F", pull(1));
+        assertEquals(2, leader.requests(RequestCode.PULL_MESSAGE).size());
     }
 
     @Test
