@@ -89,7 +89,9 @@ public final class StepOperation implements Operation<Step, StepResult> {
         }
         proposals.requireRoom();
         WireMessage message = rows.value(write.table(), write.key(), write.value(), write.ttlMs(), bornHost);
-        return budget.priced(call, message, rows.record(message));
+        return write.expectedVersion() > Step.Write.ABSENT
+                ? budget.pricedAsUpdate(call, message, write.key(), rows.record(message))
+                : budget.priced(call, message, rows.record(message));
     }
 
     private StepCommand command(Step step, int messages) {

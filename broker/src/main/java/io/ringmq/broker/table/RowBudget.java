@@ -3,6 +3,7 @@ package io.ringmq.broker.table;
 import io.ringmq.broker.feature.Budget;
 import io.ringmq.broker.feature.Budgets;
 import io.ringmq.broker.feature.Call;
+import io.ringmq.broker.feature.Price;
 import io.ringmq.broker.state.StateKeys;
 import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.WireMessage;
@@ -20,6 +21,9 @@ public final class RowBudget {
     /** A tombstone with no more than this in body and properties, beside its key, is free: it replaces a row, or gets none. */
     private static final int FREE_TOMBSTONE_BYTES = 512;
 
+    /** Enough for the holder of a lock or a counter, and too little to multiply the size of a row. */
+    private static final int SMALL_VALUE_BYTES = 128;
+
     private final Budget budget;
 
     public RowBudget(Budgets budgets, Rows rows) {
@@ -34,7 +38,17 @@ public final class RowBudget {
                 && bodyBytes + message.properties().length() - key.length() <= FREE_TOMBSTONE_BYTES) {
             return record;
         }
+        return price(call, message, key, record).on(record);
+    }
+
+    /** As {@link #priced}, for a value that is stored only in place of another. A small one may renew a lease, which must go on. */
+    public ProposedRecord pricedAsUpdate(Call call, WireMessage message, String key, ProposedRecord record) {
+        Price price = price(call, message, key, record);
+        return (message.body().remaining() <= SMALL_VALUE_BYTES ? price.fromReserve() : price).on(record);
+    }
+
+    private Price price(Call call, WireMessage message, String key, ProposedRecord record) {
         long bytes = Rows.bytesOf(record.payloadBytes(), StateKeys.name(key).length);
-        return budget.price(Budget.payer(call), message.topic(), bytes).on(record);
+        return budget.price(Budget.payer(call), message.topic(), bytes);
     }
 }

@@ -214,6 +214,15 @@ class StepOperationTest {
     }
 
     @Test
+    void aFullBudgetLetsALeaseBeRenewed() {
+        commit(ring, put("a", "lock", "holder", Step.Write.ABSENT, 60_000), put("a", "large", "v".repeat(20_000)));
+        ring.diskBytes = 100_000;
+        assertRefused(Reason.OVER_BUDGET, "delete keys", step(put("a", "other", "holder", Step.Write.ABSENT, 60_000)));
+        assertRefused(Reason.OVER_BUDGET, "delete keys", step(put("a", "lock", "v".repeat(129), 1, 60_000)));
+        commit(ring, put("a", "lock", "holder", 1, 60_000));
+    }
+
+    @Test
     void theWordsOfKeysArePricedAsThoseOfSends() {
         Step wordy = step(IntStream.range(0, Step.MAX_PARTS)
                 .mapToObj(i -> put("a", i + " w".repeat(500), "v"))
