@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Checks the messages of a send to a compacted topic, and moves each to the queue of its key, whichever the producer has named. So
- * the changes of a key keep their order for every reader. The answer names the queue of the first message.
+ * the changes of a key keep their order for every reader. The destination is the queue of the first message.
  */
 final class KeyRouting {
     private KeyRouting() {}

@@ -4,6 +4,7 @@ import io.ringmq.broker.feature.Forwarding;
 import io.ringmq.broker.feature.Operation;
 import io.ringmq.broker.feature.RemotingCall;
 import io.ringmq.broker.message.TraceFields;
+import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
@@ -33,7 +34,8 @@ final class SendWire implements Forwarding<Send, Sent> {
             Send send = parse(call);
             Send.Sequence sequence = send.sequence();
             sends.run(call, send, call.answering(sent -> {
-                Command answer = request.reply(ResponseCode.SUCCESS, null).withFields(fields(sent));
+                Command answer = BatchPosition.addTo(
+                        request.reply(ResponseCode.SUCCESS, null).withFields(fields(sent)), sent.positions());
                 // Tells the producer that its numbers were heeded.
                 return sequence == null ? answer : SequenceFields.withProducerId(answer, sequence.producerId());
             }));
@@ -132,6 +134,7 @@ final class SendWire implements Forwarding<Send, Sent> {
                 header.queueId(),
                 header.queueOffset(),
                 Objects.requireNonNullElse(header.transactionId(), ""),
-                header.recallHandle());
+                header.recallHandle(),
+                BatchPosition.of(answer));
     }
 }

@@ -16,7 +16,9 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
+import io.ringmq.remoting.header.SendHeaders.SequenceFields;
 import io.ringmq.remoting.header.TransactionHeaders.EndTransactionHeader;
 import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.message.BatchEntry;
@@ -27,6 +29,7 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,11 +59,15 @@ class CompactedTopicsTest {
     }
 
     private Reply sendBatch(String topic, String... keys) {
+        return ring.handle(batch(topic, keys));
+    }
+
+    private static Command batch(String topic, String... keys) {
         List<BatchEntry> entries = Stream.of(keys)
                 .map(key -> new BatchEntry(0, StandardCharsets.UTF_8.encode("of " + key), key(key)))
                 .toList();
-        return ring.handle(Command.request(RequestCode.SEND_BATCH_MESSAGE, TestRing.sendHeader(topic, ""))
-                .withBody(BatchBody.encode(entries)));
+        return Command.request(RequestCode.SEND_BATCH_MESSAGE, TestRing.sendHeader(topic, ""))
+                .withBody(BatchBody.encode(entries));
     }
 
     private static void assertRefused(int code, String cause, Reply reply) {
@@ -128,6 +135,40 @@ class CompactedTopicsTest {
                         .mapToObj(queueId -> ring.view().maxOffset("t", queueId))
                         .toList());
         assertEquals("of k", value(ring, "t", "k"));
+    }
+
+    @Test
+    void theAnswerListsThePositionsOfABatchThatSpansQueues() {
+        putTopic(ring, "t", 4, COMPACTION).answer(ResponseCode.SUCCESS);
+        assertEquals(List.of(), BatchPosition.of(sendBatch("t", "i", "m").answer(ResponseCode.SUCCESS)));
+        assertEquals(
+                List.of(new BatchPosition(0, 0), new BatchPosition(1, 2), new BatchPosition(0, 1)),
+                BatchPosition.of(sendBatch("t", "h", "i", "l").answer(ResponseCode.SUCCESS)));
+    }
+
+    @Test
+    void aRepeatedBatchThatSpansQueuesIsNotGivenThePositionsOfOtherMessages() {
+        putTopic(ring, "t", 4, COMPACTION).answer(ResponseCode.SUCCESS);
+        String producer = Objects.requireNonNull(
+                SequenceFields.producerId(ring.handle(Command.request(RequestCode.OPEN_PRODUCER, Map.of()))
+                        .answer(ResponseCode.SUCCESS)));
+        Command whole = new SequenceFields(producer, 0, 0).addTo(batch("t", "h", "i"));
+        String ids = SendMessageResponseHeader.parse(ring.handle(whole).answer(ResponseCode.SUCCESS))
+                .messageId();
+        send("t", 0, "follows in the first one's queue", key("l")).answer(ResponseCode.SUCCESS);
+
+        Command again = ring.handle(whole).answer(ResponseCode.SUCCESS);
+        assertEquals(
+                ids.substring(0, ids.indexOf(',')),
+                SendMessageResponseHeader.parse(again).messageId());
+        assertEquals(
+                List.of(new BatchPosition(0, 0), new BatchPosition(1, BatchPosition.UNKNOWN)), BatchPosition.of(again));
+        SendMessageResponseHeader part =
+                SendMessageResponseHeader.parse(ring.handle(new SequenceFields(producer, 1, 0).addTo(batch("t", "i")))
+                        .answer(ResponseCode.SUCCESS));
+        assertEquals(
+                List.of("", 1, BatchPosition.UNKNOWN), List.of(part.messageId(), part.queueId(), part.queueOffset()));
+        assertEquals(1, ring.view().maxOffset("t", 1));
     }
 
     @Test

@@ -376,13 +376,14 @@ final class BatchLane {
                 int comma = ids.indexOf(',', start);
                 int end = comma < 0 ? ids.length() : comma;
                 PendingMessage message = batch.get(i);
+                SendReceipt.Position position = receipt.position(i);
                 lanes.succeed(
                         message,
                         new SendReceipt(
                                 message.message().messageId(),
                                 ids.substring(start, end),
-                                receipt.queue(),
-                                receipt.queueOffset() + i,
+                                position.queue(),
+                                position.queueOffset(),
                                 receipt.durability()));
                 start = Math.min(ids.length(), end + 1);
             }

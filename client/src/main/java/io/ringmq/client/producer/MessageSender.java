@@ -11,6 +11,7 @@ import io.ringmq.client.route.ClientException;
 import io.ringmq.client.route.TopicNotFoundException;
 import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.SendHeaders.RecallMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
@@ -282,7 +283,11 @@ final class MessageSender {
                 stored,
                 header.queueOffset(),
                 durability,
-                header.recallHandle());
+                header.recallHandle(),
+                BatchPosition.of(answer).stream()
+                        .map(at -> new SendReceipt.Position(
+                                new MessageQueue(queue.topic(), queue.brokerName(), at.queueId()), at.queueOffset()))
+                        .toList());
     }
 
     /** What a caller gets when a send fails in this way. */

@@ -72,7 +72,8 @@ public final class SendInterception {
     private static void end(List<Interception> begun, @Nullable SendReceipt receipt, @Nullable Throwable failure) {
         String[] ids = receipt == null ? new String[0] : receipt.messageId().split(",", begun.size());
         for (int i = begun.size() - 1; i >= 0; i--) {
-            Place place = receipt == null ? null : new Place(ids[i], receipt.queue(), receipt.queueOffset() + i);
+            SendReceipt.Position at = receipt == null ? null : receipt.position(i);
+            Place place = at == null ? null : new Place(ids[i], at.queue(), at.queueOffset());
             begun.get(i).end(failure == null, failure, place);
         }
     }

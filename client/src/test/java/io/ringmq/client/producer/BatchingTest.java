@@ -11,6 +11,7 @@ import io.ringmq.client.compression.CompressedBody;
 import io.ringmq.client.compression.Compression;
 import io.ringmq.client.fake.FakeNameserver;
 import io.ringmq.client.fake.FakeNode;
+import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.message.BatchBody;
@@ -163,6 +164,25 @@ class BatchingTest {
                         .map(receipt -> receipt.join().messageId())
                         .distinct()
                         .count());
+    }
+
+    @Test
+    void receiptsFollowThePositionsThatTheBrokerLists() throws Exception {
+        List<CompletableFuture<SendReceipt>> sent = send(start(builder()), 0, 4);
+        Arrived first = arrived.take();
+        Arrived second = arrived.take();
+        first.store(0);
+        Arrived shared = arrived.take();
+        second.store(1);
+        shared.answer(BatchPosition.addTo(
+                shared.request()
+                        .reply(ResponseCode.SUCCESS, null)
+                        .withHeader(new SendMessageResponseHeader("a,b", 3, 70, null, null, null)),
+                List.of(new BatchPosition(3, 70), new BatchPosition(1, 9))));
+
+        SendReceipt last = sent.get(3).join();
+        assertEquals(List.of(1, 9L, "b"), List.of(last.queue().queueId(), last.queueOffset(), last.offsetMessageId()));
+        assertEquals(70, sent.get(2).join().queueOffset());
     }
 
     @Test

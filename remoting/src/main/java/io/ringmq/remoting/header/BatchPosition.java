@@ -1,0 +1,57 @@
+package io.ringmq.remoting.header;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Where one message of a batch is stored. RocketMQ's answer has the position of the first one only, and clients count on from it.
+ * If the messages went to different queues, a header field of RingMQ's own lists them all: {@code queue:offset}, with commas between.
+ *
+ * @param queueOffset {@link #UNKNOWN} if the ring does not remember it
+ */
+public record BatchPosition(int queueId, long queueOffset) {
+    public static final long UNKNOWN = -1;
+
+    private static final String FIELD = "positions";
+
+    /** The same answer, with the positions if there are any. */
+    public static Command addTo(Command answer, List<BatchPosition> positions) {
+        if (positions.isEmpty()) {
+            return answer;
+        }
+        return answer.withField(
+                FIELD,
+                positions.stream()
+                        .map(position -> position.queueId + ":" + position.queueOffset)
+                        .collect(Collectors.joining(",")));
+    }
+
+    /**
+     * The positions that an answer lists; none if the messages follow each other in one queue.
+     *
+     * @throws CommandException INVALID_PARAMETER if they are malformed
+     */
+    public static List<BatchPosition> of(Command answer) {
+        String text = answer.fields().get(FIELD);
+        if (text == null) {
+            return List.of();
+        }
+        List<BatchPosition> positions = new ArrayList<>();
+        for (String position : text.split(",", -1)) {
+            int colon = position.indexOf(':');
+            try {
+                positions.add(new BatchPosition(
+                        Integer.parseInt(position.substring(0, Math.max(0, colon))),
+                        Long.parseLong(position.substring(colon + 1))));
+            } catch (NumberFormatException e) {
+                throw new CommandException(
+                        ResponseCode.INVALID_PARAMETER, "the field '" + FIELD + "' is no list of queue:offset", e);
+            }
+        }
+        return positions;
+    }
+}
