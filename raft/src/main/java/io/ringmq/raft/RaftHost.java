@@ -258,6 +258,7 @@ public final class RaftHost implements AutoCloseable {
         transport.addGate(group.name(), participation);
         named(group, files.repair(), known(members.get(), participation.founders()));
         lifecycle.start(nodeOptions);
+        nodeOptions.started();
         lifecycle.atClose(participation::stop);
         participation.start();
         lifecycle.doing(Chores.every(background, "asking the members", INTRODUCTIONS_MS, contact.introductions()::ask));

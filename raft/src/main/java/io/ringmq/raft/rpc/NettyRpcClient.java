@@ -39,7 +39,6 @@ final class NettyRpcClient implements RpcClient {
         transport = own.transport();
         if (replicators != null) {
             own.replicators(replicators);
-            transport.addReplicators(replicators);
         }
         return true;
     }

@@ -38,6 +38,11 @@ public final class TransportNodeOptions extends NodeOptions {
         replicators = group;
     }
 
+    /** The node is started. Its replicators are woken by new connections from now on; before, JRaft has not set them up. */
+    public void started() {
+        transport.addReplicators(Objects.requireNonNull(replicators));
+    }
+
     /** The node's replicators, which JRaft shows to its RPC client only; null until the node is started. */
     public @Nullable ReplicatorGroup replicators() {
         return replicators;
