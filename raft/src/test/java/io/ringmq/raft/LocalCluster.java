@@ -21,8 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
@@ -302,17 +300,17 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** One who leads, and whom no election that has begun is about to depose. */
     private static Member awaitLeaderAmong(List<Member> some) {
-        List<CompletableFuture<Member>> candidates = new ArrayList<>();
-        for (Member member : some) {
-            candidates.add(CompletableFuture.supplyAsync(() -> {
-                member.applier.awaitLeading();
-                return member;
-            }));
-        }
-        return (Member) CompletableFuture.anyOf(candidates.toArray(new CompletableFuture<?>[0]))
-                .orTimeout(RecordingApplier.PATIENCE_S, TimeUnit.SECONDS)
-                .join();
+        AtomicReference<@Nullable Member> leader = new AtomicReference<>();
+        Waiting.until("one of them leads", () -> {
+            some.stream()
+                    .filter(member -> member.applier.isLeading() && member.group.isLeader())
+                    .filter(member -> some.stream().allMatch(other -> other.group.term() <= member.group.term()))
+                    .forEach(leader::set);
+            return leader.get() != null;
+        });
+        return Objects.requireNonNull(leader.get());
     }
 
     int nodeOf(Member member) {

@@ -180,6 +180,10 @@ final class RecordingApplier implements LogApplier, ReplicaState {
         await("a leader elsewhere", () -> leader != null && leadingTerm == 0);
     }
 
+    synchronized boolean isLeading() {
+        return leadingTerm != 0;
+    }
+
     synchronized boolean knowsLeader() {
         return leader != null;
     }

@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 public final class Waiting {
 
     private static final int POLL_MS = 20;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS);
+    private static final Executor LATER =
+            CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, Runnable::run);
 
     private Waiting() {}
 
