@@ -252,6 +252,7 @@
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <configurationParameters>
+              junit.jupiter.execution.timeout.threaddump.enabled=true
               junit.jupiter.execution.parallel.enabled=${concurrent.test.classes}
               junit.jupiter.execution.parallel.mode.default=same_thread
               junit.jupiter.execution.parallel.mode.classes.default=concurrent
