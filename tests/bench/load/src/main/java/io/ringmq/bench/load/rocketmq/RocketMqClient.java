@@ -74,7 +74,6 @@ public final class RocketMqClient implements LoadClient {
         consumer.setNamesrvAddr(endpoint.address());
         consumer.setInstanceName(group);
         consumer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
-        consumer.setPollNameServerInterval(ROUTE_POLL_MS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             messages.forEach(message -> handler.onMessage(ByteBuffer.wrap(message.getBody())));
