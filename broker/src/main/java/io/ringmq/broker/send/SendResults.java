@@ -7,7 +7,7 @@ import io.ringmq.broker.state.ApplyResult.AppendedMessage;
 import io.ringmq.broker.state.ApplyResult.SentBefore;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.traffic.Traffic;
-import io.ringmq.remoting.header.BatchPosition;
+import io.ringmq.remoting.message.BatchPosition;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.RecallHandle;
 import java.net.InetSocketAddress;

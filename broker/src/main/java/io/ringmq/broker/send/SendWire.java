@@ -4,8 +4,8 @@ import io.ringmq.broker.feature.Forwarding;
 import io.ringmq.broker.feature.Operation;
 import io.ringmq.broker.feature.RemotingCall;
 import io.ringmq.broker.message.TraceFields;
-import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.PositionFields;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.SequenceFields;
@@ -34,7 +34,7 @@ final class SendWire implements Forwarding<Send, Sent> {
             Send send = parse(call);
             Send.Sequence sequence = send.sequence();
             sends.run(call, send, call.answering(sent -> {
-                Command answer = BatchPosition.addTo(
+                Command answer = PositionFields.addTo(
                         request.reply(ResponseCode.SUCCESS, null).withFields(fields(sent)), sent.positions());
                 // Tells the producer that its numbers were heeded.
                 return sequence == null ? answer : SequenceFields.withProducerId(answer, sequence.producerId());
@@ -135,6 +135,6 @@ final class SendWire implements Forwarding<Send, Sent> {
                 header.queueOffset(),
                 Objects.requireNonNullElse(header.transactionId(), ""),
                 header.recallHandle(),
-                BatchPosition.of(answer));
+                PositionFields.of(answer));
     }
 }

@@ -1,6 +1,6 @@
 package io.ringmq.broker.send;
 
-import io.ringmq.remoting.header.BatchPosition;
+import io.ringmq.remoting.message.BatchPosition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -89,8 +89,8 @@ public final class StepOperation implements Operation<Step, StepResult> {
         }
         proposals.requireRoom();
         WireMessage message = rows.value(write.table(), write.key(), write.value(), write.ttlMs(), bornHost);
-        return write.expectedVersion() > Step.Write.ABSENT
-                ? budget.pricedAsUpdate(call, message, write.key(), rows.record(message))
+        return write.expectedVersion() > Step.Write.ABSENT && write.ttlMs() > 0
+                ? budget.pricedAsRenewal(call, message, write.key(), rows.record(message))
                 : budget.priced(call, message, rows.record(message));
     }
 

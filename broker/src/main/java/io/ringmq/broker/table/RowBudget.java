@@ -21,7 +21,7 @@ public final class RowBudget {
     /** A tombstone with no more than this in body and properties, beside its key, is free: it replaces a row, or gets none. */
     private static final int FREE_TOMBSTONE_BYTES = 512;
 
-    /** Enough for the holder of a lock or a counter, and too little to multiply the size of a row. */
+    /** Enough for the holder of a lock, and too little to multiply the size of a row. */
     private static final int SMALL_VALUE_BYTES = 128;
 
     private final Budget budget;
@@ -41,8 +41,8 @@ public final class RowBudget {
         return price(call, message, key, record).on(record);
     }
 
-    /** As {@link #priced}, for a value that is stored only in place of another. A small one may renew a lease, which must go on. */
-    public ProposedRecord pricedAsUpdate(Call call, WireMessage message, String key, ProposedRecord record) {
+    /** As {@link #priced}, for a value with a time to live that is stored only in place of another: a lease must go on. */
+    public ProposedRecord pricedAsRenewal(Call call, WireMessage message, String key, ProposedRecord record) {
         Price price = price(call, message, key, record);
         return (message.body().remaining() <= SMALL_VALUE_BYTES ? price.fromReserve() : price).on(record);
     }

@@ -219,6 +219,7 @@ class StepOperationTest {
         ring.diskBytes = 100_000;
         assertRefused(Reason.OVER_BUDGET, "delete keys", step(put("a", "other", "holder", Step.Write.ABSENT, 60_000)));
         assertRefused(Reason.OVER_BUDGET, "delete keys", step(put("a", "lock", "v".repeat(129), 1, 60_000)));
+        assertRefused(Reason.OVER_BUDGET, "delete keys", step(put("a", "lock", "for good", 1, 0)));
         commit(ring, put("a", "lock", "holder", 1, 60_000));
     }
 

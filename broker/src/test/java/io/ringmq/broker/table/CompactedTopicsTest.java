@@ -16,12 +16,13 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.twin.Reply;
-import io.ringmq.remoting.header.BatchPosition;
+import io.ringmq.remoting.header.PositionFields;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.SequenceFields;
 import io.ringmq.remoting.header.TransactionHeaders.EndTransactionHeader;
 import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.message.BatchEntry;
+import io.ringmq.remoting.message.BatchPosition;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.SysFlags;
 import io.ringmq.remoting.protocol.Command;
@@ -140,10 +141,10 @@ class CompactedTopicsTest {
     @Test
     void theAnswerListsThePositionsOfABatchThatSpansQueues() {
         putTopic(ring, "t", 4, COMPACTION).answer(ResponseCode.SUCCESS);
-        assertEquals(List.of(), BatchPosition.of(sendBatch("t", "i", "m").answer(ResponseCode.SUCCESS)));
+        assertEquals(List.of(), PositionFields.of(sendBatch("t", "i", "m").answer(ResponseCode.SUCCESS)));
         assertEquals(
                 List.of(new BatchPosition(0, 0), new BatchPosition(1, 2), new BatchPosition(0, 1)),
-                BatchPosition.of(sendBatch("t", "h", "i", "l").answer(ResponseCode.SUCCESS)));
+                PositionFields.of(sendBatch("t", "h", "i", "l").answer(ResponseCode.SUCCESS)));
     }
 
     @Test
@@ -162,7 +163,8 @@ class CompactedTopicsTest {
                 ids.substring(0, ids.indexOf(',')),
                 SendMessageResponseHeader.parse(again).messageId());
         assertEquals(
-                List.of(new BatchPosition(0, 0), new BatchPosition(1, BatchPosition.UNKNOWN)), BatchPosition.of(again));
+                List.of(new BatchPosition(0, 0), new BatchPosition(1, BatchPosition.UNKNOWN)),
+                PositionFields.of(again));
         SendMessageResponseHeader part =
                 SendMessageResponseHeader.parse(ring.handle(new SequenceFields(producer, 1, 0).addTo(batch("t", "i")))
                         .answer(ResponseCode.SUCCESS));

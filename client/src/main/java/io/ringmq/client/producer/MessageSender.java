@@ -11,8 +11,8 @@ import io.ringmq.client.route.ClientException;
 import io.ringmq.client.route.TopicNotFoundException;
 import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
-import io.ringmq.remoting.header.BatchPosition;
 import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.PositionFields;
 import io.ringmq.remoting.header.SendHeaders.RecallMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.message.TopicNames;
@@ -284,7 +284,7 @@ final class MessageSender {
                 header.queueOffset(),
                 durability,
                 header.recallHandle(),
-                BatchPosition.of(answer).stream()
+                PositionFields.of(answer).stream()
                         .map(at -> new SendReceipt.Position(
                                 new MessageQueue(queue.topic(), queue.brokerName(), at.queueId()), at.queueOffset()))
                         .toList());

@@ -11,18 +11,16 @@ import io.ringmq.client.compression.CompressedBody;
 import io.ringmq.client.compression.Compression;
 import io.ringmq.client.fake.FakeNameserver;
 import io.ringmq.client.fake.FakeNode;
-import io.ringmq.remoting.header.BatchPosition;
+import io.ringmq.remoting.header.PositionFields;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.message.BatchEntry;
+import io.ringmq.remoting.message.BatchPosition;
 import io.ringmq.remoting.message.SysFlags;
-import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
-import io.ringmq.remoting.transport.Responder;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,54 +51,6 @@ class BatchingTest {
     private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
     private final Queue<Arrived> all = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
-
-    /** A request that waits for the test to answer it. */
-    private record Arrived(Command request, Responder responder, AtomicBoolean answered) {
-        Arrived(Command request, Responder responder) {
-            this(request, responder, new AtomicBoolean());
-        }
-
-        List<String> bodies() {
-            ByteBuffer body = request.body().duplicate();
-            return request.code() == RequestCode.SEND_BATCH_MESSAGE
-                    ? BatchBody.decode(body).stream()
-                            .map(BatchEntry::body)
-                            .map(Arrived::text)
-                            .toList()
-                    : List.of(text(body));
-        }
-
-        int queueId() {
-            return SendMessageHeader.parse(request).queueId();
-        }
-
-        void store(long firstOffset) {
-            String ids = IntStream.range(0, bodies().size())
-                    .mapToObj(i -> "stored" + (firstOffset + i))
-                    .collect(Collectors.joining(","));
-            answer(request.reply(ResponseCode.SUCCESS, null)
-                    .withHeader(new SendMessageResponseHeader(ids, queueId(), firstOffset, null, null, null)));
-        }
-
-        void refuse(int code) {
-            answer(request.reply(code, "on purpose"));
-        }
-
-        void redirect(String address) {
-            answer(request.reply(ResponseCode.SERVICE_NOT_AVAILABLE, "not the leader")
-                    .withField("leaderAddr", address));
-        }
-
-        private void answer(Command answer) {
-            if (answered.compareAndSet(false, true)) {
-                responder.reply(answer);
-            }
-        }
-
-        private static String text(ByteBuffer bytes) {
-            return StandardCharsets.UTF_8.decode(bytes).toString();
-        }
-    }
 
     BatchingTest() {
         nameserver.route("T", "r0", 4, node.address());
@@ -174,7 +122,7 @@ class BatchingTest {
         first.store(0);
         Arrived shared = arrived.take();
         second.store(1);
-        shared.answer(BatchPosition.addTo(
+        shared.answer(PositionFields.addTo(
                 shared.request()
                         .reply(ResponseCode.SUCCESS, null)
                         .withHeader(new SendMessageResponseHeader("a,b", 3, 70, null, null, null)),

@@ -1,5 +1,6 @@
 package io.ringmq.remoting.header;
 
+import io.ringmq.remoting.message.BatchPosition;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -8,15 +9,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Where one message of a batch is stored. RocketMQ's answer has the position of the first one only, and clients count on from it.
- * If the messages went to different queues, a header field of RingMQ's own lists them all: {@code queue:offset}, with commas between.
- *
- * @param queueOffset {@link #UNKNOWN} if the ring does not remember it
+ * RocketMQ's answer to a batch has the position of the first message only, and clients count on from it. If the messages went to
+ * different queues, a header field of RingMQ's own lists them all: {@code queue:offset}, with commas between.
  */
-public record BatchPosition(int queueId, long queueOffset) {
-    public static final long UNKNOWN = -1;
-
+public final class PositionFields {
     private static final String FIELD = "positions";
+
+    private PositionFields() {}
 
     /** The same answer, with the positions if there are any. */
     public static Command addTo(Command answer, List<BatchPosition> positions) {
@@ -26,7 +25,7 @@ public record BatchPosition(int queueId, long queueOffset) {
         return answer.withField(
                 FIELD,
                 positions.stream()
-                        .map(position -> position.queueId + ":" + position.queueOffset)
+                        .map(position -> position.queueId() + ":" + position.queueOffset())
                         .collect(Collectors.joining(",")));
     }
 
