@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** What faults have to work with. For one thread. */
 public final class Arena {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
+    /** A node looks for failed rings once a second, and has to get out of its writes. */
+    private static final Duration TIME_TO_END = Duration.ofSeconds(3);
 
     private final LocalCluster cluster;
     private final @Nullable Namespaces network;
@@ -129,6 +131,14 @@ public final class Arena {
                 new ArrayList<>(IntStream.range(0, ClusterSpec.NODES).boxed().toList());
         Collections.shuffle(nodes, random);
         return nodes;
+    }
+
+    /** Starts the nodes that have ended themselves over their disks, also those that are only about to. */
+    void startEnded() {
+        cluster.await().pause(TIME_TO_END);
+        List<Integer> dead = cluster.deadNodes();
+        note("dead are " + names(dead));
+        start(dead);
     }
 
     /** Starts nodes again in the order given; several recover at the same time. */

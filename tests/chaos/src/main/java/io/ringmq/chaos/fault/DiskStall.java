@@ -22,8 +22,6 @@ record DiskStall(Victims victims) implements Fault {
     private static final Duration QUIET_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration QUIET = Duration.ofSeconds(4);
-    private static final int MIN_END_MS = 500;
-    private static final int MAX_END_MS = 1_000;
 
     @Override
     public void strike(Arena arena) {
@@ -39,11 +37,8 @@ record DiskStall(Victims victims) implements Fault {
         } finally {
             nodes.forEach(arena.disks()::letGo);
         }
-        // A process that was ending has to get out of its writes first.
-        arena.last(MIN_END_MS, MAX_END_MS);
-        List<Integer> dead = arena.cluster().deadNodes();
-        arena.note("disks go on; dead are " + arena.names(dead));
-        arena.start(dead);
+        arena.note("disks go on");
+        arena.startEnded();
     }
 
     private static void requireOtherLeaders(Arena arena, int node) {

@@ -20,8 +20,7 @@ record FullDisk(Victims victims, long freeBytes) implements Fault {
         } finally {
             nodes.forEach(arena.disks()::free);
         }
-        List<Integer> dead = arena.cluster().deadNodes();
-        arena.note("disks have room again; dead are " + arena.names(dead));
-        arena.start(dead);
+        arena.note("disks have room again");
+        arena.startEnded();
     }
 }
