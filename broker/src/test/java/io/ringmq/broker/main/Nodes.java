@@ -210,6 +210,12 @@ final class Nodes implements AutoCloseable {
     Nodes startAll() {
         IntStream.range(0, FOUNDERS).filter(node -> !running.containsKey(node)).forEach(this::start);
         awaitHealthy();
+        if (grpc) {
+            // If the first election took long, the ports turn clients away for a moment after it.
+            IntStream.range(0, FOUNDERS)
+                    .forEach(node ->
+                            Waiting.until(name(node) + " takes gRPC clients", () -> RawClient.connects(this, node)));
+        }
         return this;
     }
 

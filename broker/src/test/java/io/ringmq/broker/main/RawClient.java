@@ -17,12 +17,14 @@ import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.ringmq.raft.Waiting;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,6 +89,17 @@ final class RawClient implements AutoCloseable {
     /** As {@link #of}, with TLS that believes any certificate. */
     static RawClient overTls(Nodes nodes, int node) {
         return new RawClient(nodes.grpcPort(node), true);
+    }
+
+    /** Whether the port keeps a connection in plain text. Makes no call. */
+    static boolean connects(Nodes nodes, int node) {
+        try (RawClient probe = of(nodes, node)) {
+            Waiting.until("an attempt to connect ends", () -> switch (probe.channel.getState(true)) {
+                case IDLE, CONNECTING -> false;
+                default -> true;
+            });
+            return probe.channel.getState(false) == ConnectivityState.READY;
+        }
     }
 
     /** Sets an entry of the metadata of later calls; null removes it. */
