@@ -1,5 +1,6 @@
 package io.ringmq.stock;
 
+import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 
@@ -24,26 +25,26 @@ final class Shutdowns {
         thread.start();
         for (long waitedMs = 0; thread.isAlive() && waitedMs < withinMs; waitedMs += LOOK_EVERY_MS) {
             thread.join(LOOK_EVERY_MS);
-            if (joinsAThread(thread)) {
-                wakeEventThreads(group);
-            }
+            wakeEventThreadJoinedBy(thread, group);
         }
         return !thread.isAlive();
     }
 
-    /** Only a shutdown joins with a timeout. A stack trace would tell, too, but taking one stops all threads of the JVM. */
-    private static boolean joinsAThread(Thread thread) {
+    /**
+     * Only that one: an event thread that is interrupted in a heartbeat closes the connection, with the requests that are under way. A
+     * stack trace would tell of a shutdown, too, but taking one stops all threads of the JVM.
+     */
+    private static void wakeEventThreadJoinedBy(Thread thread, ThreadGroup group) {
         ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
-        return info != null
-                && info.getThreadState() == Thread.State.TIMED_WAITING
-                && String.valueOf(info.getLockName()).startsWith(Thread.class.getName() + "@");
-    }
-
-    private static void wakeEventThreads(ThreadGroup group) {
+        LockInfo awaited = info == null ? null : info.getLockInfo();
+        if (awaited == null || !awaited.getClassName().equals(Thread.class.getName())) {
+            return;
+        }
         Thread[] threads = new Thread[2 * group.activeCount()];
         int count = group.enumerate(threads);
         for (int i = 0; i < count; i++) {
-            if (threads[i].getName().equals("NettyEventExecutor")) {
+            if (threads[i].getName().equals("NettyEventExecutor")
+                    && System.identityHashCode(threads[i]) == awaited.getIdentityHashCode()) {
                 threads[i].interrupt();
             }
         }
