@@ -82,7 +82,7 @@ build() {
   stamp_time=$(mktemp)
   echo "building; the first time this downloads libraries and takes a few minutes" >&2
   if ! mvn -B -T 2 -Dstyle.color=never package -DskipTests -Dringmq.lint=false -pl "${RINGMQ_RUN_MODULES// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | tell_progress; then
-    grep '^\[ERROR\]' "$RINGMQ_BUILD_LOG" | head -n 20 >&2
+    grep -m 20 '^\[ERROR\]' "$RINGMQ_BUILD_LOG" >&2
     echo "error: the build has failed; all it said is in $PWD/$RINGMQ_BUILD_LOG" >&2
     return 1
   fi
