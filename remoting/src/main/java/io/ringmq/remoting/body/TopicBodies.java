@@ -41,6 +41,12 @@ public final class TopicBodies {
          */
         public static final String LATE_SENDS = "late.sends";
 
+        /**
+         * The attribute of a topic that refuses all sends, whatever its permission and its route say. A tool sets it
+         * while it changes the queues of an ordered topic.
+         */
+        public static final String PAUSED_SENDS = "paused.sends";
+
         /** The attribute that requests a compacted topic if its value is {@link #COMPACTION}. */
         public static final String CLEANUP_POLICY = "cleanup.policy";
 

@@ -47,6 +47,11 @@ public final class UserRules {
                 enabled == null ? null : enabled ? "enable" : "disable");
     }
 
+    /** Returns whether a password is one that a ring has listed. Only rings with the same admin key can read it. */
+    public static boolean isSealed(String password) {
+        return password.startsWith(SEALED);
+    }
+
     public static boolean isSuper(UserBody user) {
         return "Super".equalsIgnoreCase(user.userType());
     }

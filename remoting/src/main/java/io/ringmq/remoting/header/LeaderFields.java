@@ -28,6 +28,12 @@ public final class LeaderFields {
      */
     public static final String WRITES_CLOSED = "writesClosed";
 
+    /** In a refusal, says that the sender is over a quota, so that a node does not take it for a change of the leader. */
+    public static final String OVER_QUOTA = "overQuota";
+
+    /** In a successful response, says that a quota has delayed it. */
+    public static final String THROTTLED = "throttled";
+
     /** The advice to operators about a ring without a leader. */
     public static final String MAJORITY_NEEDED = "a majority of its nodes must run and reach each other";
 
@@ -39,6 +45,7 @@ public final class LeaderFields {
     private static final String BORN_HOST = "bornHost";
     private static final String UNAWAITED = "unawaited";
     private static final String PLAIN_ROUTE = "plainRoute";
+    private static final String STORED_IDS = "storedIds";
 
     /** The client version that SDK 0.1 sends. */
     private static final int FIRST_SDK_VERSION = 515;
@@ -70,9 +77,24 @@ public final class LeaderFields {
         return request.fields().containsKey(REDIRECT);
     }
 
+    /** Marks a request whose sender never connects to the address in an offset message id. */
+    public static Command withStoredIds(Command request) {
+        return request.withField(STORED_IDS, "true");
+    }
+
+    /** Returns whether the sender expects offset message ids as they are stored, even at an external port. */
+    public static boolean requestsStoredIds(Command request) {
+        return isRedirectable(request) || request.fields().containsKey(STORED_IDS);
+    }
+
     /** Marks a request that a node of the ring forwards on behalf of a client that could not know the leader. */
     public static Command markRelayed(Command request) {
         return request.withField(RELAYED, "true");
+    }
+
+    /** Returns a request without the mark of {@link #markRelayed}. */
+    public static Command unmarkRelayed(Command request) {
+        return isRelayed(request) ? request.replacingFields(RELAYED::equals, Map.of()) : request;
     }
 
     /**

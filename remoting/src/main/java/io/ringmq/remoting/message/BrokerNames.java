@@ -15,7 +15,19 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerNames {
     private static final String STANDBY_SUFFIX = "-standby";
 
+    private static final int MAX_RING_NAME = 64;
+
+    /** Describes the names that {@link #isRingName} accepts. */
+    public static final String RING_NAME_RULE = "a name that starts with a letter and has at most " + MAX_RING_NAME
+            + " letters, digits, '-' and '_', optionally prefixed with room@ for clients that allocate"
+            + " queues by machine room";
+
     private BrokerNames() {}
+
+    /** Returns whether a name has the form of a ring's name, or of its standby name. */
+    public static boolean isRingName(String name) {
+        return name.length() <= MAX_RING_NAME && name.matches("[a-zA-Z][a-zA-Z0-9_-]*(?:@[a-zA-Z0-9_-]+)?");
+    }
 
     /** Returns the standby name of a ring. */
     public static String standby(String ringName) {

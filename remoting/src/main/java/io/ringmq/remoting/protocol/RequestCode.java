@@ -273,6 +273,12 @@ public final class RequestCode {
     /** RingMQ-specific: returns the statistics of a table. */
     public static final int DESCRIBE_TABLE = 9206;
 
+    /** RingMQ-specific: creates, changes or deletes the quota of a user, a topic or a group. */
+    public static final int SET_QUOTA = 9211;
+
+    /** RingMQ-specific: returns all quotas with their use. */
+    public static final int LIST_QUOTAS = 9212;
+
     /** RingMQ-specific, handled by the transport: checks that the peer is alive and how far it has read. */
     public static final int PING = 9301;
 

@@ -163,6 +163,17 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     }
 
     @Override
+    public boolean isExternal() {
+        return context.external() != null;
+    }
+
+    /** Returns a response with the addresses of the side by which the peer came. */
+    Command translated(Command request, Command response) {
+        ResponseTranslator external = context.external();
+        return external == null ? response : external.translate(request, response);
+    }
+
+    @Override
     public boolean isOpen() {
         return channel.isActive();
     }

@@ -1,11 +1,12 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.protocol.Command;
+import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends requests to any number of peers, over one connection to each that is opened on first use. {@link
- * RemotingClient} implements it on TCP. Thread-safe; no method blocks.
+ * RemotingClient} implements it on TCP. Thread-safe; only {@link #resolvesTo} blocks.
  */
 public interface ClientTransport extends AutoCloseable {
     /**
@@ -31,6 +32,9 @@ public interface ClientTransport extends AutoCloseable {
 
     /** Sends a request that gets no response. It is dropped if no connection can be established. */
     void sendOneway(String address, Command request);
+
+    /** Returns whether a host name has this address. It blocks while the name is looked up. */
+    boolean resolvesTo(String host, InetAddress address);
 
     /** Closes the connections to an address, if there are any. The next request opens a new one. */
     void closeConnection(String address);

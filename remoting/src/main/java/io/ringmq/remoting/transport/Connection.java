@@ -11,6 +11,11 @@ public interface Connection {
 
     InetSocketAddress remote();
 
+    /** Returns whether the peer came by the server's {@linkplain RemotingServer#listenExternallyOn external port}. */
+    default boolean isExternal() {
+        return false;
+    }
+
     /** Returns a short name that is unique within the process. */
     String id();
 

@@ -1,9 +1,30 @@
 package io.ringmq.remoting.transport;
 
-/** The state that all connections of one server or one client share. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all connections of one server or one client share.
+ *
+ * @param external null except for the connections of an external port
+ */
 record ConnectionContext(
         ConnectionLimits limits,
         ConnectionMemory memory,
         Dispatcher dispatcher,
         ConnectionListener listener,
-        ThrottledLog log) {}
+        ThrottledLog log,
+        @Nullable ResponseTranslator external) {
+
+    ConnectionContext(
+            ConnectionLimits limits,
+            ConnectionMemory memory,
+            Dispatcher dispatcher,
+            ConnectionListener listener,
+            ThrottledLog log) {
+        this(limits, memory, dispatcher, listener, log, null);
+    }
+
+    ConnectionContext withExternal(ResponseTranslator translator) {
+        return new ConnectionContext(limits, memory, dispatcher, listener, log, translator);
+    }
+}

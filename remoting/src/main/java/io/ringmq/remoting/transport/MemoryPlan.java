@@ -62,6 +62,7 @@ public record MemoryPlan(
         POPPED_MESSAGES("popped messages", Scope.RING, 2),
         POPPED_QUEUES("popped queues", Scope.RING, 2),
         USERS("users", Scope.RING, 2),
+        QUOTAS("quotas", Scope.RING, 0.4, 0, 32),
         REMEMBERED_SENDS("remembered sends", Scope.RING, 4),
         IDEMPOTENT_PRODUCERS("idempotent producers", Scope.RING, 2),
 

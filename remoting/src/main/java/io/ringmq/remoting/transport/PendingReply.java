@@ -111,7 +111,10 @@ final class PendingReply implements Responder {
             }
         } else {
             // The gate may have removed the body.
-            connection.respond(this, filtered, filtered.body().hasRemaining() ? body : null);
+            connection.respond(
+                    this,
+                    connection.translated(request, filtered),
+                    filtered.body().hasRemaining() ? body : null);
         }
         return true;
     }

@@ -15,6 +15,7 @@ import io.netty.util.NetUtil;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ConnectionClosedException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -156,6 +157,15 @@ public final class RemotingClient implements ClientTransport {
     public void sendOneway(String address, Command request) {
         if (!closed) {
             link(links, address).sendOneway(signer.apply(address, request));
+        }
+    }
+
+    @Override
+    public boolean resolvesTo(String host, InetAddress address) {
+        try {
+            return List.of(InetAddress.getAllByName(host)).contains(address);
+        } catch (UnknownHostException e) {
+            return false;
         }
     }
 

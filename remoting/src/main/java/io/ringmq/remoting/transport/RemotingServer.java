@@ -111,7 +111,7 @@ public final class RemotingServer implements AutoCloseable {
         if (!listening.isEmpty()) {
             throw new IllegalStateException("the server was started before");
         }
-        int port = listen(options.port());
+        int port = listen(options.port(), context);
         if (acceptor.maxConnections() < options.maxConnections()) {
             LOG.info("port {} takes {}", port, acceptor);
         }
@@ -124,7 +124,12 @@ public final class RemotingServer implements AutoCloseable {
      * @throws ConnectionFailedException if the port cannot be listened on
      */
     public synchronized void listenAlsoOn(int port) {
-        int unused = listen(port);
+        int unused = listen(port, context);
+    }
+
+    /** Like {@link #listenAlsoOn}, for clients that know the cluster by its external addresses. */
+    public synchronized void listenExternallyOn(int port, ResponseTranslator translator) {
+        int unused = listen(port, context.withExternal(translator));
     }
 
     public Workers workers() {
@@ -186,7 +191,7 @@ public final class RemotingServer implements AutoCloseable {
         return dispatcher.workers().waiting();
     }
 
-    private int listen(int port) {
+    private int listen(int port, ConnectionContext ofPort) {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(ConnectionAcceptor.listeners())
@@ -197,7 +202,7 @@ public final class RemotingServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<AcceptedChannel>() {
                     @Override
                     protected void initChannel(AcceptedChannel channel) {
-                        accept(channel);
+                        accept(channel, ofPort);
                     }
                 })
                 .bind(options.bindAddress(), port)
@@ -234,13 +239,13 @@ public final class RemotingServer implements AutoCloseable {
         dispatcher.close();
     }
 
-    private void accept(Channel channel) {
+    private void accept(Channel channel, ConnectionContext ofPort) {
         connections.add(channel);
         acceptor.accept(channel, slot -> {
             if (tls != null) {
                 channel.pipeline().addLast(tls.detector(refusals));
             }
-            ChannelConnection.install(loops.nextConnectionId(), channel, context, slot.anonymous(), slot::markActive);
+            ChannelConnection.install(loops.nextConnectionId(), channel, ofPort, slot.anonymous(), slot::markActive);
         });
     }
 }

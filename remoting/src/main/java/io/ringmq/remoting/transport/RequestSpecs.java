@@ -188,6 +188,8 @@ final class RequestSpecs {
         ring(VIEW_BROKER_STATS_DATA, BOUNDED).read(cluster(GET));
         ring(GET_BROKER_CONFIG, EVENT_LOOP).read(cluster(GET));
         ring(UPDATE_BROKER_CONFIG, EVENT_LOOP, LEADER, 3_000).change(cluster(UPDATE));
+        ring(SET_QUOTA, EVENT_LOOP, LEADER, 3_000, NO_BODY).change(cluster(UPDATE));
+        ring(LIST_QUOTAS, SURVEY, PREFER_LEADER, 3_000, NO_BODY, LARGE_RESPONSE).read(cluster(GET));
         // The following requests are refused with an explanation, or have nothing to do.
         ring(CHECK_ROCKSDB_CQ_WRITE_PROGRESS, EVENT_LOOP).read(cluster(GET));
         ring(EXPORT_ROCKSDB_CONFIG_TO_JSON, EVENT_LOOP).read(cluster(GET));

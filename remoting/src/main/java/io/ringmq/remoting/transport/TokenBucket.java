@@ -21,13 +21,7 @@ public final class TokenBucket {
      * passes too.
      */
     public synchronized boolean tryTake(long amount, long nowMs) {
-        if (nowMs > lastMs) {
-            tokens = Math.min(burst, tokens + (nowMs - lastMs) * perSecond / MS_PER_SECOND);
-        }
-        // Threads read the clock at slightly different times. A larger step back means that the clock was adjusted.
-        if (nowMs > lastMs || nowMs + MS_PER_SECOND < lastMs) {
-            lastMs = nowMs;
-        }
+        refill(nowMs);
         if (tokens < 1) {
             return false;
         }
@@ -35,7 +29,23 @@ public final class TokenBucket {
         return true;
     }
 
-    /** Takes an amount that has already been spent. */
+    /** Returns the time until the balance is no longer negative. */
+    public synchronized long delayMs(long nowMs) {
+        refill(nowMs);
+        return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * MS_PER_SECOND / perSecond);
+    }
+
+    private void refill(long nowMs) {
+        if (nowMs > lastMs) {
+            tokens = Math.min(burst, tokens + (nowMs - lastMs) * perSecond / MS_PER_SECOND);
+        }
+        // Threads read the clock at slightly different times. A larger step back means that the clock was adjusted.
+        if (nowMs > lastMs || nowMs + MS_PER_SECOND < lastMs) {
+            lastMs = nowMs;
+        }
+    }
+
+    /** Takes an amount that has already been spent, or gives back a negative one. */
     public synchronized void charge(long amount) {
         tokens -= amount;
     }

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param failure why the ring has stopped on this node, or null
  * @param timings latencies and elections; null from releases without them
  * @param release its release and the ring's feature level; null from releases before 0.2.0
+ * @param backup its view of the ring's backup, or null if its node has no {@code backupUrl}
  */
-@JsonPropertyOrder({"ring", "nodeId", "raft", "log", "snapshot", "node", "timings", "release", "failure"})
+@JsonPropertyOrder({"ring", "nodeId", "raft", "log", "snapshot", "node", "timings", "release", "backup", "failure"})
 public record ReplicaStatusBody(
         @Required String ring,
         @Required String nodeId,
@@ -31,7 +32,8 @@ public record ReplicaStatusBody(
         @Required NodeView node,
         @Nullable String failure,
         @Nullable ReplicaTimings timings,
-        @Nullable ReplicaRelease release) {
+        @Nullable ReplicaRelease release,
+        @Nullable BackupView backup) {
 
     /**
      * Role and membership.
@@ -104,6 +106,24 @@ public record ReplicaStatusBody(
      * @param ageMs time since it was finished
      */
     public record SnapshotView(long index, long stateBytes, long ageMs) {}
+
+    /**
+     * The backup of the ring in an object store.
+     *
+     * @param directory where the current incarnation is backed up, below {@code backupUrl}; null until that is known
+     * @param restorable whether the end of the backup can be restored; false on a follower, which does not know
+     * @param ageMs the age of the last restore point, or -1 on a follower and if the leader has seen none
+     * @param pendingBytes the size of the log that is not known to be in the backup
+     * @param holes the number of places at which the backup lacks entries
+     * @param problem why the backup currently fails on this node, or null
+     */
+    public record BackupView(
+            @Nullable String directory,
+            boolean restorable,
+            @MayBeUnknown long ageMs,
+            long pendingBytes,
+            int holes,
+            @Nullable String problem) {}
 
     /**
      * The node of a replica.

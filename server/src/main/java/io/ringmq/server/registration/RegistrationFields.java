@@ -27,6 +27,9 @@ public final class RegistrationFields {
     private static final String NODE = "raftAddress";
     private static final String SAME_ADDRESS = "sameAddressAs";
     private static final String RING_ADDRESS = "ringAddress";
+    private static final String EXTERNAL_ADDRESS = "externalAddress";
+    private static final String EXTERNAL_RING_ADDRESS = "externalRingAddress";
+    private static final String SAME_EXTERNAL_ADDRESS = "sameExternalAddressAs";
     private static final String SEPARATOR = "\n";
 
     private RegistrationFields() {}
@@ -73,6 +76,28 @@ public final class RegistrationFields {
                     .putOptional(REMOVED, names)
                     .fields();
             return registration.replacingFields(name -> false, fields);
+        }
+    }
+
+    /**
+     * The addresses of a replica for clients that come by an external port.
+     *
+     * @param address the replica's {@code host:port}; empty if it has only one address
+     * @param ringAddress a {@code host:port} that reaches any replica of the ring; empty if there is none
+     */
+    public record ExternalAddresses(String address, String ringAddress) {
+        public static final ExternalAddresses NONE = new ExternalAddresses("", "");
+
+        public static ExternalAddresses of(Command registration) {
+            return new ExternalAddresses(
+                    registration.fields().getOrDefault(EXTERNAL_ADDRESS, ""),
+                    registration.fields().getOrDefault(EXTERNAL_RING_ADDRESS, ""));
+        }
+
+        /** Returns the registration with these addresses added. */
+        public Command into(Command registration) {
+            Command named = address.isEmpty() ? registration : registration.withField(EXTERNAL_ADDRESS, address);
+            return ringAddress.isEmpty() ? named : named.withField(EXTERNAL_RING_ADDRESS, ringAddress);
         }
     }
 
@@ -158,5 +183,15 @@ public final class RegistrationFields {
     /** Returns the other node that {@link #withSameAddress} added, or null. */
     public static @Nullable String sameAddress(Command response) {
         return response.fields().get(SAME_ADDRESS);
+    }
+
+    /** Marks the response to a replica whose external address is also registered by the replica at this address. */
+    public static Command withSameExternalAddress(Command response, String otherReplica) {
+        return response.withField(SAME_EXTERNAL_ADDRESS, otherReplica);
+    }
+
+    /** Returns the other replica that {@link #withSameExternalAddress} added, or null. */
+    public static @Nullable String sameExternalAddress(Command response) {
+        return response.fields().get(SAME_EXTERNAL_ADDRESS);
     }
 }

@@ -68,7 +68,8 @@ class ReplicaBodiesTest {
                         new Latency(1, 2, 3, 4),
                         new Latency(5, 6, 7, 8),
                         List.of(new Election(7, 80, "h:1", "h:2", "timeout", 650))),
-                release);
+                release,
+                null);
     }
 
     private static ByteBuffer bytes(String json) {
@@ -125,7 +126,8 @@ class ReplicaBodiesTest {
                         null,
                         new ReplicaTimings(
                                 new Latency(0, 0, 0, 0), null, List.of(new Election(0, 0, "h:2", null, "start", -1))),
-                        new ReplicaRelease("9", 1, 1, 1, List.of(), List.of())),
+                        new ReplicaRelease("9", 1, 1, 1, List.of(), List.of()),
+                        null),
                 read(SPARSE));
     }
 

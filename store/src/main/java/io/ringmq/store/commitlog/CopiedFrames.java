@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * log. It checks their checksums, their chain and their physical offsets. Not thread-safe.
  */
 public final class CopiedFrames {
+    /** The bytes that {@link #link} needs. */
+    public static final int HEADER_BYTES = FrameHeader.BYTES;
+
     private final SegmentLayout layout;
     private ChainPoint end;
 
@@ -44,6 +47,28 @@ public final class CopiedFrames {
             headers.position(headers.position() + header.frameBytes());
         }
         return entries;
+    }
+
+    /**
+     * The place of a frame in its log.
+     *
+     * @param previous the position that the frame follows, with the frame's own offset
+     */
+    public record Link(ChainPoint previous, ChainPoint end) {
+        public int frameBytes() {
+            return (int) (end.endOffset() - previous.endOffset());
+        }
+    }
+
+    /** Returns the place that the first header states, or null if the buffer does not begin with an intact header. */
+    public static @Nullable Link link(ByteBuffer frames) {
+        FrameHeader header = decodeAtStatedOffset(frames);
+        return header == null
+                ? null
+                : new Link(
+                        new ChainPoint(
+                                header.index() - 1, header.previousTerm(), header.previousHeaderCrc(), header.offset()),
+                        header.toPoint());
     }
 
     /** Returns the first header if it is intact, accepting whatever offset it states. */

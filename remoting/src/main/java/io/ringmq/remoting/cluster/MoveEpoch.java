@@ -1,0 +1,44 @@
+package io.ringmq.remoting.cluster;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/**
+ * The fencing token of the commands that move topics between rings. A command raises it when it begins, and its changes
+ * carry it, so that a ring refuses those of an earlier command. The ring stores it with its live settings, from feature
+ * level 4 on.
+ */
+public final class MoveEpoch {
+    /** The name of the setting, and of the field that makes a change conditional. */
+    public static final String KEY = "moveEpoch";
+
+    private MoveEpoch() {}
+
+    /** Returns the epoch that the settings of a ring name. */
+    public static long of(Map<String, String> settings) {
+        return Long.parseLong(settings.getOrDefault(KEY, "0"));
+    }
+
+    /** Returns the request that raises the epoch by one, if it still has this value. */
+    public static Command raise(long epoch) {
+        return fence(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of()), epoch)
+                .withBody((KEY + "=" + (epoch + 1)).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Makes a change of the settings or of a list of topics conditional on the epoch. */
+    public static Command fence(Command request, long epoch) {
+        return request.withField(KEY, Long.toString(epoch));
+    }
+
+    /** Throws a {@link CommandException} if a request is conditional on another epoch than that of the settings. */
+    public static void check(Command request, Map<String, String> settings) {
+        String expected = request.fields().get(KEY);
+        if (expected != null && !expected.equals(Long.toString(of(settings)))) {
+            throw new CommandException(ResponseCode.SYSTEM_BUSY, "another command has begun to move topics");
+        }
+    }
+}
