@@ -36,7 +36,7 @@ public interface GroupMembership {
 
     /**
      * Promotes a learner to voter. The learner must have caught up; see {@link
-     * MembershipView.Progress#isCaughtUp}. The future completes when the change is committed.
+     * MembershipView.Progress#isCaughtUp}. It must not be in doubt. The future completes when the change is committed.
      *
      * <p>A promotion takes two log entries, between which the node is not a member. If the leader fails at that point,
      * the node must be added again.

@@ -12,6 +12,11 @@ public interface GroupOperations {
     /** Returns the control of whether this node stands for election. */
     Candidacy candidacy();
 
+    /** Returns whether the group is still being founded: this node's log is empty, and it has met no node with a log. */
+    default boolean isFounding() {
+        return false;
+    }
+
     /** Returns this replica's statistics. */
     GroupStats stats();
 

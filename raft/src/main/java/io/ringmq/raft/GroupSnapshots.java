@@ -7,6 +7,8 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotException;
+import io.ringmq.raft.snapshot.SnapshotFiles;
+import io.ringmq.raft.snapshot.SnapshotLease;
 import io.ringmq.raft.snapshot.SnapshotOptions;
 import io.ringmq.raft.snapshot.Snapshots;
 import io.ringmq.raft.storage.GroupStorage;
@@ -139,6 +141,52 @@ final class GroupSnapshots implements Snapshots {
     @Override
     public @Nullable Instant newestTakenAt() {
         return options == null ? null : options.files().newestTakenAt();
+    }
+
+    @Override
+    public @Nullable SnapshotLease lease() {
+        if (options == null) {
+            return null;
+        }
+        Manifest manifest = options.files().lease();
+        return manifest == null ? null : new Lease(options.files(), manifest);
+    }
+
+    /** A lease. It changes nothing once the group is closed, because a reopened group then owns the directory. */
+    private final class Lease implements SnapshotLease {
+        private final SnapshotFiles snapshots;
+        private final Manifest manifest;
+
+        Lease(SnapshotFiles snapshots, Manifest manifest) {
+            this.snapshots = snapshots;
+            this.manifest = manifest;
+        }
+
+        @Override
+        public Manifest manifest() {
+            return manifest;
+        }
+
+        @Override
+        public byte[] read(Manifest.StateFile file, long offset, int maxBytes) throws IOException {
+            return snapshots.read(manifest, file.name(), offset, maxBytes);
+        }
+
+        @Override
+        public boolean verify() throws IOException {
+            synchronized (GroupSnapshots.this) {
+                return !closed && snapshots.verify(manifest);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            synchronized (GroupSnapshots.this) {
+                if (!closed) {
+                    snapshots.release(manifest);
+                }
+            }
+        }
     }
 
     @Override

@@ -10,11 +10,15 @@ import com.alipay.sofa.jraft.error.RaftError;
 import io.ringmq.raft.ParticipationRule.Stage;
 import io.ringmq.raft.ProposalBatch.BatchClosure;
 import io.ringmq.raft.ProposalException.OutcomeUnknownException;
+import io.ringmq.raft.rpc.PeerView;
 import io.ringmq.raft.snapshot.Snapshots;
 import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.record.ProposedRecord;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -31,8 +35,9 @@ final class JRaftGroup implements RaftGroup {
     private final LeadershipState leadership;
     private final ProposalAccumulator accumulator;
     private final GroupLifecycle lifecycle;
-    private final GroupMembership membership;
+    private final JRaftMembership membership;
     private final ParticipationMonitor participation;
+    private final PeerMonitor contact;
 
     JRaftGroup(
             RaftGroupOptions options,
@@ -50,6 +55,7 @@ final class JRaftGroup implements RaftGroup {
         this.membership = new JRaftMembership(
                 this, node, leadership, accumulator, contact, options.timing().electionTimeoutMs());
         this.participation = participation;
+        this.contact = contact;
         participation.attach(this);
         leadership.attach(accumulator);
     }
@@ -176,7 +182,7 @@ final class JRaftGroup implements RaftGroup {
     }
 
     @Override
-    public GroupMembership membership() {
+    public JRaftMembership membership() {
         return membership;
     }
 
@@ -212,6 +218,11 @@ final class JRaftGroup implements RaftGroup {
     }
 
     @Override
+    public boolean isFounding() {
+        return participation.isFounding();
+    }
+
+    @Override
     public boolean repair(long damagedOffset) {
         return lifecycle.repair(damagedOffset);
     }
@@ -229,6 +240,20 @@ final class JRaftGroup implements RaftGroup {
             return RaftRole.HELD_BACK;
         }
         return membership.view().learners().contains(self()) ? RaftRole.LEARNER : RaftRole.OUTSIDER;
+    }
+
+    /** Queries the other voters, and applies the {@link StopRule}. */
+    CompletableFuture<Optional<String>> stopBlocker(boolean isFirstCheck) {
+        PeerView own = participation.view();
+        List<RaftPeer> others = own.origin().voters().stream()
+                .map(RaftPeer::parse)
+                .filter(voter -> !voter.equals(self()))
+                .toList();
+        return contact.views(others).thenApply(responses -> {
+            Map<RaftPeer, PeerView> views = new HashMap<>(responses);
+            views.put(self(), own);
+            return new StopRule(name(), self(), options.members().size()).blocker(views, isFirstCheck);
+        });
     }
 
     /** Fails the proposals that JRaft has not completed. */

@@ -14,6 +14,7 @@ import io.ringmq.raft.GroupMembership.MembershipException.Reason;
 import io.ringmq.raft.GroupMembership.MembershipView;
 import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.ProposalException.NotLeaderException;
+import io.ringmq.raft.rpc.PeerView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,6 +92,18 @@ final class JRaftMembership implements GroupMembership {
         return contact.introductions();
     }
 
+    /** Returns this node as the leader, or null if it does not lead or its members may not be committed. */
+    RejoinRule.@Nullable Leader settledLeader() {
+        long term = group.term();
+        MembershipView view = view();
+        // A change that the view includes has ended by now: it is committed, or this node has stepped down.
+        boolean settled = !changing.get() && group.isLeader() && group.term() == term;
+        return settled
+                ? new RejoinRule.Leader(
+                        term, view, leadership.featureLevel(), introductions().own(), electionTimeoutMs)
+                : null;
+    }
+
     private CompletableFuture<Void> requireCompatible(RaftPeer peer) {
         return contact.introduction(peer)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -140,8 +153,8 @@ final class JRaftMembership implements GroupMembership {
             if (!view.learners().contains(peer)) {
                 throw refusal(Reason.UNKNOWN_PEER, peer + " is not a learner of it; add it as a learner first");
             }
-            return contact.checkConnected(peer).thenCompose(connected -> {
-                requireCaughtUp(contact.progress(peer, false), connected);
+            return queryLearner(peer).thenCompose(learner -> {
+                requireCaughtUp(contact.progress(peer, false), learner);
                 List<RaftPeer> voters = new ArrayList<>(view.voters());
                 voters.add(peer);
                 requireQuorum("adding " + peer, voters);
@@ -150,8 +163,15 @@ final class JRaftMembership implements GroupMembership {
         });
     }
 
-    private void requireCaughtUp(Progress progress, boolean connected) {
-        if (!connected || !inContact(progress)) {
+    /** Returns a future that completes in the background with the learner's view, or null if it does not respond. */
+    private CompletableFuture<@Nullable PeerView> queryLearner(RaftPeer peer) {
+        return contact.views(List.of(peer))
+                .thenCompose(views -> contact.checkConnected(peer)
+                        .<@Nullable PeerView>thenApply(connected -> connected ? views.get(peer) : null));
+    }
+
+    private void requireCaughtUp(Progress progress, @Nullable PeerView learner) {
+        if (learner == null || !inContact(progress)) {
             throw refusal(Reason.LAGS, progress.peer() + " does not answer the leader; is the node up?");
         }
         if (!progress.isCaughtUp()) {
@@ -160,6 +180,11 @@ final class JRaftMembership implements GroupMembership {
                     progress.peer() + " lacks " + progress.lagEntries() + " entries (" + progress.lagBytes()
                             + " bytes) of the log, more than " + Progress.MAX_LAG_ENTRIES + " entries or "
                             + Progress.MAX_LAG_BYTES + " bytes; wait until it has caught up");
+        }
+        // A voter in doubt would raise the majority without voting, so the loss of the leader could prevent an
+        // election.
+        if (!learner.isTrusted()) {
+            throw refusal(Reason.LAGS, progress.peer() + " has not applied the log yet; wait until it has caught up");
         }
     }
 

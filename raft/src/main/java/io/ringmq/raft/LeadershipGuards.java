@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
  * @param introduction supplies what this node reports about itself to its peers; it is called for each response
  * @param onRefused is called with the reason, once for each group that this node may neither found nor join because
  *     most of its peers have different binding settings. The node takes no part in that group
+ * @param rejoins whether this node replaces its former self in a group whose log it has lost; see {@link RejoinRule}
  */
 public record LeadershipGuards(
         WatchdogLimits watchdog,
         Supplier<@Nullable String> ineligibility,
         @Nullable String bootId,
         Supplier<Introduction> introduction,
-        Consumer<String> onRefused) {
+        Consumer<String> onRefused,
+        boolean rejoins) {
 
     /** Creates the guards of a node that reports no settings and is therefore never refused. */
     public LeadershipGuards(
             WatchdogLimits watchdog, Supplier<@Nullable String> ineligibility, @Nullable String bootId) {
-        this(watchdog, ineligibility, bootId, () -> Introduction.NONE, reason -> {});
+        this(watchdog, ineligibility, bootId, () -> Introduction.NONE, reason -> {}, false);
     }
 
     /**
@@ -62,14 +64,18 @@ public record LeadershipGuards(
     }
 
     public LeadershipGuards withIneligibility(Supplier<@Nullable String> reason) {
-        return new LeadershipGuards(watchdog, reason, bootId, introduction, onRefused);
+        return new LeadershipGuards(watchdog, reason, bootId, introduction, onRefused, rejoins);
     }
 
     public LeadershipGuards withBootId(@Nullable String id) {
-        return new LeadershipGuards(watchdog, ineligibility, id, introduction, onRefused);
+        return new LeadershipGuards(watchdog, ineligibility, id, introduction, onRefused, rejoins);
     }
 
     public LeadershipGuards withIntroduction(Supplier<Introduction> localIntroduction, Consumer<String> refused) {
-        return new LeadershipGuards(watchdog, ineligibility, bootId, localIntroduction, refused);
+        return new LeadershipGuards(watchdog, ineligibility, bootId, localIntroduction, refused, rejoins);
+    }
+
+    public LeadershipGuards withRejoining(boolean on) {
+        return new LeadershipGuards(watchdog, ineligibility, bootId, introduction, onRefused, on);
     }
 }

@@ -13,12 +13,16 @@ import io.ringmq.raft.rpc.ParticipationGate;
 import io.ringmq.raft.rpc.PeerView;
 import io.ringmq.raft.rpc.PeerView.Doubt;
 import io.ringmq.raft.rpc.PeerView.Standing;
+import io.ringmq.raft.rpc.RejoinRequest;
+import io.ringmq.raft.rpc.RejoinResponse;
 import io.ringmq.raft.rpc.ReplicaOrigin;
 import io.ringmq.raft.snapshot.Manifest.Members;
 import io.ringmq.raft.storage.OriginFile;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.FatalErrors;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +64,10 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     private final AtomicBoolean deciding = new AtomicBoolean();
     private volatile ParticipationRule.State state;
     private volatile @Nullable JRaftGroup group;
+    private volatile @Nullable Rejoining rejoining;
+    private volatile boolean rejoins;
     private volatile boolean stopped;
+    private volatile boolean peerHasLog;
     private volatile boolean noSuccessorLogged;
     private long pauseMs = FIRST_PAUSE_MS;
 
@@ -124,6 +131,12 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
 
     Stage stage() {
         return state.stage();
+    }
+
+    boolean isFounding() {
+        return !peerHasLog
+                && state.stage() != Stage.HELD_BACK
+                && replica.files.log().lastIndex() == 0;
     }
 
     @Override
@@ -199,6 +212,21 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
         group = local;
     }
 
+    /**
+     * Sets who serves the requests to rejoin. Call this once, before the gate is added to the transport.
+     *
+     * @param rejoinsItself whether this node may make such requests, too
+     */
+    void attach(Rejoining local, boolean rejoinsItself) {
+        rejoining = local;
+        rejoins = rejoinsItself;
+    }
+
+    @Override
+    public CompletableFuture<RejoinResponse> rejoin(RejoinRequest request) {
+        return Objects.requireNonNull(rejoining).serve(request);
+    }
+
     private JRaftGroup group() {
         return Objects.requireNonNull(group);
     }
@@ -212,9 +240,11 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
                     node.getGroupId(),
                     rule.configuredPeers());
         }
-        if (doubt != Doubt.NONE) {
+        if (doubt == Doubt.JOINING) {
+            LOG.info("Group {}: {} has not finished its copy, and does not vote yet", node.getGroupId(), rule.self());
+        } else if (doubt != Doubt.NONE) {
             LOG.warn(
-                    "Group {}: the operating system may have gone down while parts of the log were only in its memory, so {}"
+                    "Group {}: the operating system may have gone down with unwritten entries, so {}"
                             + " may have forgotten what it acknowledged (doubt {}). It takes entries, and neither votes nor"
                             + " stands for election until it has all that its leader has",
                     node.getGroupId(),
@@ -249,17 +279,23 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     private void pollPeers() {
         if (state.stage() != Stage.FULL && deciding.compareAndSet(false, true)) {
             var unused = CompletableFuture.runAsync(() -> decide(Map.of()), schedule.diskExecutor)
-                    .thenCompose(done -> state.stage() == Stage.FULL ? noResponses() : peers.views(known()))
+                    .thenCompose(done -> peers.views(needsResponses() ? known() : List.of()))
                     .thenAcceptAsync(this::decide, schedule.diskExecutor)
                     .whenComplete(this::onDecided);
         }
     }
 
-    private static CompletableFuture<Map<RaftPeer, PeerView>> noResponses() {
-        return CompletableFuture.completedFuture(Map.of());
+    /** A node may wait to be added for days, and has nothing to decide until it has a leader. */
+    private boolean needsResponses() {
+        return state.stage() != Stage.FULL && (!replica.files.boot().isJoining() || leader() != null);
     }
 
-    private List<RaftPeer> known() {
+    void learnVoters(Collection<PeerView> views) {
+        views.forEach(view -> known.addAll(view.origin().voters()));
+    }
+
+    /** Returns the other nodes in the settings, and the voters that any node has reported. */
+    List<RaftPeer> known() {
         return others(known.stream().map(RaftPeer::parse).toList());
     }
 
@@ -288,7 +324,10 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     private void decide(Map<RaftPeer, PeerView> responses) {
         PeerView local = view();
         known.addAll(local.origin().voters());
-        responses.values().forEach(view -> known.addAll(view.origin().voters()));
+        learnVoters(responses.values());
+        if (responses.values().stream().anyMatch(view -> view.origin().hasLog())) {
+            peerHasLog = true;
+        }
         Self self = new Self(local, leader(), node.getLastAppliedLogIndex());
         Decision decision = rule.decide(state, self, responses, schedule.nowMs());
         try {
@@ -309,22 +348,18 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
         switch (decision.step()) {
             case WAIT -> LOG.debug("Group {}: {} is not enough for a decision", name, responses);
             case FOUND -> found(decision.founders());
-            case JOIN ->
-                LOG.info(
-                        "Group {}: {} has no vote in it and may be added, or continues as a learner",
-                        name,
-                        rule.self());
+            case JOIN -> join(responses.values());
             case HOLD_BACK -> holdBack();
             case REFUSE -> peers.introductions().refuse();
             case CATCH_UP ->
                 LOG.info(
-                        "Group {}: {} votes again once it has applied index {}",
+                        "Group {}: {} may vote once it has applied index {}",
                         name,
                         rule.self(),
                         decision.next().targetIndex());
             case TRUST -> {
                 replica.files.boot().doubt(Doubt.NONE);
-                LOG.info("Group {}: {} has all it may have acknowledged, and votes", name, rule.self());
+                LOG.info("Group {}: {} has caught up, and may vote", name, rule.self());
             }
             case WAIVE -> waive(local, responses);
         }
@@ -337,12 +372,24 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
         LOG.info("Group {} is founded by {}: {}", node.getGroupId(), founders, status);
     }
 
+    private void join(Collection<PeerView> responses) throws IOException {
+        PeerView newest = Collections.max(responses, ParticipationRule.BY_LOG);
+        if (rejoins) {
+            Objects.requireNonNull(rejoining).beginIfMissed(newest.origin());
+        }
+        replica.files.boot().doubt(Doubt.JOINING);
+        LOG.info(
+                "Group {}: {} has no vote in it and may be added, or continues as a learner",
+                node.getGroupId(),
+                rule.self());
+    }
+
     private void holdBack() {
         if (state.stage() != Stage.HELD_BACK) {
             LOG.error(
                     "Group {} counts {} among its voters, but this directory is new and its log empty: what it had"
                             + " acknowledged and whom it had voted for is lost. It takes no part until it has been removed:"
-                            + " raft-admin remove {}, then raft-admin add {}",
+                            + " raft-admin remove {}, then raft-admin add {}. With rejoinVolume it does that itself",
                     node.getGroupId(),
                     rule.self(),
                     rule.self(),

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * are in doubt that the others can never form a majority, the possible loss is accepted and they continue with what
  * they have.
  *
+ * <p><b>A node that joins</b> is in doubt too. The start of the log may list its former self as a voter, and with those
+ * outdated voters it could form a majority. It is no real voter before it has caught up, so it never waives its doubt.
+ *
  * @param self this node
  * @param directory the id of this node's directory, created with the directory
  * @param configuredPeers the nodes in this node's settings, including itself
@@ -47,7 +50,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
      */
     static final long ELECTION_HEAD_START_MS = 5_000;
 
-    private static final Comparator<PeerView> BY_LOG = Comparator.<PeerView>comparingLong(
+    static final Comparator<PeerView> BY_LOG = Comparator.<PeerView>comparingLong(
                     view -> view.origin().lastTerm())
             .thenComparingLong(view -> view.origin().lastIndex());
 
@@ -57,7 +60,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
         ASKING(false, false),
         /** The node's log is empty, but the group counts it as a voter, so it has lost its state. */
         HELD_BACK(false, false),
-        /** The node may have lost the end of its log. It accepts entries, but neither votes nor leads. */
+        /** The node may have lost the end of its log, or joins. It accepts entries, but neither votes nor leads. */
         IN_DOUBT(true, false),
         /** The node is in doubt as in {@link #IN_DOUBT}, but votes because no leader could be elected otherwise. */
         DOUBT_WAIVED(true, true),
@@ -76,7 +79,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
         static Stage of(Doubt doubt) {
             return switch (doubt) {
                 case NONE -> FULL;
-                case OPEN -> IN_DOUBT;
+                case OPEN, JOINING -> IN_DOUBT;
                 case WAIVED -> DOUBT_WAIVED;
             };
         }
@@ -142,7 +145,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
          * directory.
          */
         FOUND,
-        /** Wait to be added, or continue as the learner that the group already knows. */
+        /** Persist the doubt of a joining node. Then wait to be added, or continue as a learner. */
         JOIN,
         /** Log that the operator must remove the node and add it again. */
         HOLD_BACK,
@@ -211,7 +214,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
         }
         if (newest.isPresent()) {
             return haveEnoughResponded(newest.get(), responses)
-                    ? Decision.of(Action.JOIN, admitted)
+                    ? Decision.of(Action.JOIN, state.withStage(Stage.IN_DOUBT))
                     : Decision.of(Action.WAIT, state);
         }
         Map<String, UUID> all = directories(responses);
@@ -232,12 +235,14 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
 
     /**
      * Returns whether so many voters responded that any majority that made this node a voter includes one of them. This
-     * node's own part in such a majority does not count, since it may have lost it.
+     * node's own part in such a majority does not count, since it may have lost it, and neither does that of another
+     * empty node.
      */
     private static boolean haveEnoughResponded(ReplicaOrigin newest, Map<RaftPeer, PeerView> responses) {
         int voters = newest.voters().size();
-        long responded = responses.keySet().stream()
-                .filter(peer -> newest.voters().contains(peer.toString()))
+        long responded = responses.entrySet().stream()
+                .filter(peer -> peer.getValue().origin().hasLog())
+                .filter(peer -> newest.voters().contains(peer.getKey().toString()))
                 .count();
         return responded >= voters - voters / 2;
     }
@@ -261,7 +266,7 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
         if (responses.values().stream().anyMatch(view -> view.standing().leads())) {
             return follow(state, term, local.leader == null ? null : responses.get(local.leader));
         }
-        return state.stage == Stage.DOUBT_WAIVED
+        return state.stage == Stage.DOUBT_WAIVED || local.view.standing().doubt() == Doubt.JOINING
                 ? Decision.of(Action.WAIT, state)
                 : waiveIfNoMajorityPossible(state, local.view, responses, nowMs);
     }

@@ -9,6 +9,8 @@ import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.rpc.Introduction;
 import io.ringmq.raft.rpc.PeerView;
 import io.ringmq.raft.rpc.RaftTransport;
+import io.ringmq.raft.rpc.RejoinRequest;
+import io.ringmq.raft.rpc.RejoinResponse;
 import io.ringmq.raft.rpc.TransportNodeOptions;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.commitlog.CommitLog;
@@ -135,6 +137,17 @@ final class PeerMonitor {
         return transport
                 .view(JRaftPeers.endpoint(peer), group, RESPONSE_TIMEOUT_MS)
                 .thenApply(PeerView::introduction);
+    }
+
+    /** Asks the leader for the next step of this node's return. */
+    CompletableFuture<RejoinResponse> rejoin(RaftPeer leader, RejoinRequest request) {
+        return transport.rejoin(JRaftPeers.endpoint(leader), request, SURVEY_TIMEOUT_MS + RESPONSE_TIMEOUT_MS);
+    }
+
+    /** Replaces the nodes whose certificates are admitted in addition to those of the members. */
+    void admitRejoining(Collection<RaftPeer> peers) {
+        transport.admit(
+                group + "/rejoining", peers.stream().map(JRaftPeers::endpoint).toList());
     }
 
     /** Runs an action periodically in the background while a change is in progress. */

@@ -24,14 +24,17 @@ import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.raft.storage.BootSnapshot;
 import io.ringmq.raft.storage.GroupStorage;
 import io.ringmq.raft.storage.OriginFile;
+import io.ringmq.raft.storage.RejoinFile;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FlushMode;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -194,7 +197,8 @@ public final class RaftHost implements AutoCloseable {
                 failed,
                 members -> onMembersChanged(group, repair, members),
                 files.writes(),
-                read -> repair.readWithRepair(files.log(), read));
+                read -> repair.readWithRepair(files.log(), read),
+                files.boot()::isJoining);
     }
 
     /** Admits the current members, connects to them and registers them as repair sources. */
@@ -241,6 +245,7 @@ public final class RaftHost implements AutoCloseable {
         ParticipationMonitor participation = participation(
                 group, new ParticipationMonitor.LocalReplica(files, origin, members), node, contact, joins);
         JRaftGroup opened = new JRaftGroup(group, node, leadership, lifecycle, contact, participation);
+        Rejoining rejoining = rejoining(group, files, opened, participation, contact, joins);
         nodeOptions.setInitialConf(JRaftPeers.configuration(participation.founders()));
         ElectionTimerStarter newVoter = new ElectionTimerStarter(node, options.self(), lifecycle::term);
         nodeOptions.setFsm(new LogStateMachine(
@@ -267,6 +272,7 @@ public final class RaftHost implements AutoCloseable {
         nodeOptions.started();
         lifecycle.addCloseHook(participation::stop);
         participation.start();
+        startRejoining(lifecycle, rejoining);
         Runnable refresh = contact.introductions()::refresh;
         schedule(lifecycle, "refreshing the members' introductions", INTRODUCTION_REFRESH_MS, refresh);
         logIfVotersDiffer(group, opened.membership().voters());
@@ -274,13 +280,45 @@ public final class RaftHost implements AutoCloseable {
             schedule(lifecycle, "forcing the log", FORCE_EVERY_MS, () -> files.force(opened::fail));
         }
         if (snapshotOptions != null) {
-            GroupCopies copies = copies(group, node, files, snapshots, snapshotOptions);
-            snapshots.schedule(snapshotOptions, copies, SNAPSHOT_CHECK_MS, System::nanoTime);
-            copies.serve();
+            serveCopies(copies(group, node, files, snapshots, snapshotOptions), snapshots, snapshotOptions);
         }
         groups.add(opened);
         discovery.register(group, opened.membership(), contact, known -> admit(group, known));
         return opened;
+    }
+
+    private void startRejoining(GroupLifecycle lifecycle, Rejoining rejoining) {
+        lifecycle.addCloseHook(rejoining::stop);
+        if (options.guards().rejoins()) {
+            schedule(lifecycle, "rejoining", Rejoining.INTERVAL_MS, rejoining::ask);
+        }
+    }
+
+    private static void serveCopies(GroupCopies copies, GroupSnapshots snapshots, SnapshotOptions snapshotOptions) {
+        snapshots.schedule(snapshotOptions, copies, SNAPSHOT_CHECK_MS, System::nanoTime);
+        copies.serve();
+    }
+
+    private Rejoining rejoining(
+            RaftGroupOptions group,
+            GroupFiles files,
+            JRaftGroup opened,
+            ParticipationMonitor participation,
+            PeerMonitor contact,
+            boolean joins) {
+        try {
+            Rejoining rejoining = new Rejoining(
+                    opened,
+                    new RejoinRule(options.self(), group.members(), joins),
+                    new RejoinFile(group.disk()),
+                    new JRaftRejoining(opened.membership(), participation, contact),
+                    background);
+            participation.attach(rejoining, options.guards().rejoins());
+            return rejoining;
+        } catch (IOException e) {
+            files.close();
+            throw new RaftStartException("group " + group.name() + ": cannot read raft-rejoin: " + e.getMessage(), e);
+        }
     }
 
     private void schedule(GroupLifecycle lifecycle, String name, long periodMs, Runnable task) {
@@ -390,6 +428,18 @@ public final class RaftHost implements AutoCloseable {
                     voters,
                     group.members());
         }
+    }
+
+    /**
+     * Returns the reasons why the groups cannot spare this node yet. Blocks while the other voters are queried, and may
+     * wait for a disk.
+     *
+     * @param isFirstCheck whether this node's introduction has just begun to report that it is waiting to stop
+     */
+    public List<String> stopBlockers(boolean isFirstCheck) {
+        List<CompletableFuture<Optional<String>>> pending =
+                groups.stream().map(group -> group.stopBlocker(isFirstCheck)).toList();
+        return pending.stream().flatMap(blocker -> blocker.join().stream()).toList();
     }
 
     /** Closes each group gracefully, and then the server. */

@@ -24,6 +24,8 @@ package io.ringmq.raft;
  *                                                | doubt waived | -------------------+
  *                                                +--------------+  caught up, or it leads
  *
+ *    A node that is to be added always passes through IN_DOUBT, and never waives.
+ *
  *    stage          entries   votes   may lead
  *    asking         no        no      no
  *    HELD_BACK      no        no      no
@@ -50,7 +52,7 @@ public enum RaftRole {
     HELD_BACK,
     /**
      * The node follows, but neither votes nor leads until it has caught up, because the end of its log may have been
-     * lost.
+     * lost, or because the part that it has copied lists its former self as a voter.
      */
     IN_DOUBT,
     /** The node leads, but accepts no proposals while it transfers leadership. */

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.Manifest.Members;
+import io.ringmq.raft.storage.BootFile;
 import io.ringmq.raft.storage.BootSnapshot;
 import io.ringmq.raft.storage.GroupStorage;
 import io.ringmq.raft.storage.RaftMetaFile;
@@ -27,14 +28,21 @@ public final class UnsafeRecovery implements AutoCloseable {
 
     private final String group;
     private final RaftPeer self;
+    private final Disk disk;
     private final CommitLog log;
     private final RaftMetaFile meta;
     private final @Nullable Manifest newestSnapshot;
 
     private UnsafeRecovery(
-            String group, RaftPeer self, CommitLog log, RaftMetaFile meta, @Nullable Manifest newestSnapshot) {
+            String group,
+            RaftPeer self,
+            Disk disk,
+            CommitLog log,
+            RaftMetaFile meta,
+            @Nullable Manifest newestSnapshot) {
         this.group = group;
         this.self = self;
+        this.disk = disk;
         this.log = log;
         this.meta = meta;
         this.newestSnapshot = newestSnapshot;
@@ -73,10 +81,27 @@ public final class UnsafeRecovery implements AutoCloseable {
                 throw new RaftStartException("group " + group + " has no files here: there is nothing to recover");
             }
             return new UnsafeRecovery(
-                    group, self, CommitLog.open(disk, options, Runnable::run), RaftMetaFile.open(disk), newestSnapshot);
+                    group,
+                    self,
+                    disk,
+                    CommitLog.open(disk, options, Runnable::run),
+                    RaftMetaFile.open(disk),
+                    newestSnapshot);
         } catch (IOException | CorruptLogException e) {
             throw new RaftStartException("group " + group + ": cannot open its files: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Works like {@link #open}, for a forced log from a backup, which has none of a node's own files.
+     *
+     * @throws IOException if the disk fails
+     */
+    public static UnsafeRecovery openRestored(
+            String group, RaftPeer self, Disk disk, CommitLogOptions options, Manifest snapshot) throws IOException {
+        RaftMetaFile.open(disk).close();
+        BootFile.open(disk, new BootFile.Start(null, false, true)).markCleanShutdown();
+        return open(group, self, disk, options, snapshot);
     }
 
     /**
@@ -110,7 +135,8 @@ public final class UnsafeRecovery implements AutoCloseable {
             throw new RaftStartException("group " + group + ": " + self + " is not one of its members " + found.voters()
                     + ", learners " + found.learners() + "; is this the right node's configuration?");
         }
-        if (found.voters().equals(List.of(self))) {
+        boolean wasJoining = BootFile.endJoining(disk);
+        if (!wasJoining && found.voters().equals(List.of(self))) {
             throw new RaftStartException("group " + group + ": " + self + " is its only voter already; start the node");
         }
         becomeOnlyVoter(self, log, meta);
@@ -123,6 +149,7 @@ public final class UnsafeRecovery implements AutoCloseable {
      * @throws IOException if the disk fails
      */
     public void takeOverAtNewAddress() throws IOException {
+        BootFile.endJoining(disk);
         becomeOnlyVoter(self, log, meta);
     }
 

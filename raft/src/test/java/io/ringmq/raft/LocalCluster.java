@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import io.ringmq.raft.RaftGroupOptions.AccumulatorOptions;
 import io.ringmq.raft.RaftGroupOptions.RaftTiming;
+import io.ringmq.raft.rpc.ParticipationGate;
 import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.raft.snapshot.SnapshotFiles;
@@ -62,6 +63,10 @@ final class LocalCluster implements AutoCloseable {
         @Nullable
         InstallDirectory installed() {
             return installed.get();
+        }
+
+        boolean votes() {
+            return ((ParticipationGate) group.candidacy()).votes();
         }
 
         Outcome propose(String... texts) {
@@ -329,6 +334,19 @@ final class LocalCluster implements AutoCloseable {
             return leader.get() != null;
         });
         return Objects.requireNonNull(leader.get());
+    }
+
+    /** Promotes a learner once it has caught up and would vote. */
+    void promote(Member leader, Member learner) {
+        GroupMembership members = leader.group.membership();
+        RaftPeer peer = learner.group.self();
+        Polling.until(
+                peer + " has caught up",
+                () -> learner.votes()
+                        && members.view().progress().stream()
+                                .filter(progress -> progress.peer().equals(peer) && progress.lastContactMs() < 1_000)
+                                .anyMatch(progress -> progress.matchIndex() > 0 && progress.lagEntries() == 0));
+        members.promote(peer).join();
     }
 
     int nodeOf(Member member) {

@@ -54,17 +54,9 @@ class MembershipTest {
                 .orElseThrow();
     }
 
-    private static void promoteWhenCaughtUp(Member leader, RaftPeer learner) throws Exception {
-        Polling.until(learner + " has caught up", () -> {
-            Progress progress = progress(leader, learner);
-            return progress.lastContactMs() < 1_000 && progress.matchIndex() > 0 && progress.lagEntries() == 0;
-        });
-        done(membership(leader).promote(learner));
-    }
-
-    private static Member addVoter(Member leader, Member joiner) throws Exception {
+    private Member addVoter(Member leader, Member joiner) throws Exception {
         done(membership(leader).addLearner(joiner.group.self()));
-        promoteWhenCaughtUp(leader, joiner.group.self());
+        cluster.promote(leader, joiner);
         return joiner;
     }
 
@@ -104,7 +96,7 @@ class MembershipTest {
             assertEquals(cluster.peers(), membership(leader).view().voters());
             assertRefused(Reason.ALREADY_MEMBER, membership(leader).addLearner(added));
 
-            promoteWhenCaughtUp(leader, added);
+            cluster.promote(leader, joiner);
             assertEquals(4, leader.group.status().members().size());
             assertEquals(List.of(), membership(leader).view().learners());
             assertRefused(Reason.ALREADY_MEMBER, membership(leader).promote(added));
@@ -146,7 +138,7 @@ class MembershipTest {
                 cluster.kill(joiner);
                 Member learner = cluster.start(node);
                 learner.applier.awaitFollowing();
-                promoteWhenCaughtUp(first, learner.group.self());
+                cluster.promote(first, learner);
             }
             for (Member old : others) {
                 done(membership(first).remove(old.group.self()));

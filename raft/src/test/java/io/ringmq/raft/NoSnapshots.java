@@ -2,6 +2,7 @@ package io.ringmq.raft;
 
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotException;
+import io.ringmq.raft.snapshot.SnapshotLease;
 import io.ringmq.raft.snapshot.Snapshots;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,11 @@ record NoSnapshots(String group) implements Snapshots {
 
     @Override
     public @Nullable Manifest newest() {
+        return null;
+    }
+
+    @Override
+    public @Nullable SnapshotLease lease() {
         return null;
     }
 

@@ -103,7 +103,8 @@ class ParticipationRuleTest {
             Decision decision = decide(rule, Stage.ASKING, Doubt.NONE, responses);
             Decision later = decide(rule, Stage.HELD_BACK, Doubt.NONE, responses);
             assertEquals(decision.step(), later.step());
-            Stage waiting = decision.step() == Action.WAIT ? Stage.ASKING : Stage.FULL;
+            Stage admitted = decision.step() == Action.JOIN ? Stage.IN_DOUBT : Stage.FULL;
+            Stage waiting = decision.step() == Action.WAIT ? Stage.ASKING : admitted;
             assertEquals(
                     decision.step() == Action.HOLD_BACK ? Stage.HELD_BACK : waiting,
                     decision.next().stage());
@@ -156,6 +157,11 @@ class ParticipationRuleTest {
             assertEquals(Action.WAIT, step(joiner, Map.of(A, empty(Map.of()))));
             assertEquals(Action.WAIT, step(joiner, Map.of(A, log(7, ABC, Map.of()))));
             assertEquals(Action.JOIN, step(joiner, Map.of(A, log(7, ABC, Map.of()), B, log(6, ABC, Map.of()))));
+        }
+
+        @Test
+        void anotherEmptyNodeProvesNothingAboutTheVoters() {
+            assertEquals(Action.WAIT, step(joiner, Map.of(A, log(7, ABC, Map.of()), B, empty(Map.of()))));
         }
 
         @Test
@@ -279,6 +285,15 @@ class ParticipationRuleTest {
             Map<RaftPeer, PeerView> singleResponse = Map.of(A, view(10, Doubt.OPEN));
             assertEquals(Action.WAIT, step(singleResponse, WITHIN_TIMEOUT));
             assertEquals(Action.WAIVE, step(singleResponse, AFTER_TIMEOUT));
+        }
+
+        @Test
+        void twoHalfCopiedNodesDoNotWaiveInTheNameOfTheirFormerSelves() {
+            PeerView joining = view(10, Doubt.JOINING);
+            assertEquals(
+                    Action.WAIT,
+                    decide(joining, null, Map.of(B, view(9, Doubt.OPEN)), AFTER_TIMEOUT)
+                            .step());
         }
 
         @Test

@@ -208,7 +208,8 @@ class ParticipationSimulationTest {
                 case REFUSE -> throw new AssertionError("all nodes have the same settings");
                 case TRUST -> doubt = Doubt.NONE;
                 case WAIVE -> doubt = Doubt.WAIVED;
-                case WAIT, JOIN, HOLD_BACK, CATCH_UP -> {}
+                case JOIN -> doubt = Doubt.JOINING;
+                case WAIT, HOLD_BACK, CATCH_UP -> {}
             }
             state = decision.next();
         }
@@ -330,6 +331,7 @@ class ParticipationSimulationTest {
                     && other.leader == this
                     && !voters.contains(other.name())
                     && other.log.equals(log)
+                    && other.doubt == Doubt.NONE
                     && voters.add(other.name());
         }
 
@@ -354,7 +356,7 @@ class ParticipationSimulationTest {
             down();
             log.subList(log.size() - random.nextInt(Math.min(log.size(), 5) + 1), log.size())
                     .clear();
-            doubt = Doubt.OPEN;
+            doubt = doubt == Doubt.JOINING ? doubt : Doubt.OPEN;
         }
 
         void wipe() {

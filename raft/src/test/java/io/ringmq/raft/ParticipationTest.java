@@ -56,11 +56,7 @@ class ParticipationTest {
             Polling.until("the removed node waits", () -> role(back) == RaftRole.OUTSIDER);
             second.group.membership().addLearner(peer).get(90, TimeUnit.SECONDS);
             back.applier.awaitContains("kept");
-            Polling.until(
-                    "it has caught up",
-                    () -> second.group.membership().view().progress().stream()
-                            .anyMatch(progress -> progress.peer().equals(peer) && progress.lagEntries() == 0));
-            second.group.membership().promote(peer).get(90, TimeUnit.SECONDS);
+            cluster.promote(second, back);
             Polling.until("it votes again", () -> role(back) == RaftRole.FOLLOWER);
         }
     }

@@ -113,6 +113,13 @@ public final class SimulatedMembership implements GroupMembership, Introductions
         return change != null || raft.isChanging() ? refused(Reason.BUSY) : action.apply(group.members());
     }
 
+    /** Returns this node as the leader, or null if it does not lead or its members may not be committed. */
+    RejoinRule.@Nullable Leader settledLeader() {
+        return group.isLeader() && change == null && !raft.isChanging()
+                ? new RejoinRule.Leader(group.term(), view(), applier.featureLevel(), own, 0)
+                : null;
+    }
+
     private boolean hasQuorum(List<RaftPeer> voters) {
         return SimulatedRaft.isMajority(raft.reachedBy(group), voters);
     }

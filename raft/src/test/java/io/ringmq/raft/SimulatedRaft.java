@@ -1,5 +1,6 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.SimulatedRejoining.Directory;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FrameInput;
 import io.ringmq.store.commitlog.FrameType;
@@ -49,6 +50,7 @@ public final class SimulatedRaft {
 
     final String name;
     final Links links;
+    final List<RaftPeer> founders;
     private final RandomGenerator random;
     private final List<FrameInput> committed = new ArrayList<>();
 
@@ -64,9 +66,17 @@ public final class SimulatedRaft {
     /** The nodes that have lost their files, and take no part until they are added as learners. */
     private final Set<RaftPeer> emptied = new HashSet<>();
 
+    /** The nodes whose settings let them rejoin by themselves. */
+    private final Set<RaftPeer> rejoining = new HashSet<>();
+
+    /** The most entries that each slow node applies in a tick while it follows. */
+    private final Map<RaftPeer, Integer> entriesPerTick = new HashMap<>();
+
+    private final Map<RaftPeer, Directory> directories = new HashMap<>();
     private final Map<RaftPeer, SimulatedRaftGroup> running = new LinkedHashMap<>();
     private @Nullable SimulatedRaftGroup leader;
     private long term;
+    private long createdDirectories;
     private long compactedIndex;
     private int ticksToElection;
     private int ticksWithoutLeader;
@@ -74,6 +84,7 @@ public final class SimulatedRaft {
     public SimulatedRaft(String name, List<RaftPeer> members, Links links, RandomGenerator random) {
         this.name = name;
         configurations.put(0L, new Members(List.copyOf(members), List.of()));
+        founders = List.copyOf(members);
         this.links = links;
         this.random = random;
     }
@@ -129,6 +140,42 @@ public final class SimulatedRaft {
     public void empty(RaftPeer peer) {
         stored.remove(peer);
         emptied.add(peer);
+        directories.remove(peer);
+    }
+
+    /**
+     * Limits the entries that a node applies in a tick while it follows, until the result is run. The node still stores
+     * and acknowledges every entry at once.
+     */
+    public Runnable slowDown(RaftPeer peer, int entries) {
+        entriesPerTick.put(peer, entries);
+        return () -> entriesPerTick.remove(peer);
+    }
+
+    int entriesPerTick(RaftPeer peer) {
+        return entriesPerTick.getOrDefault(peer, Integer.MAX_VALUE);
+    }
+
+    /** Sets whether a node rejoins by itself when it has lost its files. */
+    public void setRejoins(RaftPeer peer, boolean on) {
+        if (on) {
+            rejoining.add(peer);
+        } else {
+            rejoining.remove(peer);
+        }
+    }
+
+    public boolean rejoins(RaftPeer peer) {
+        return rejoining.contains(peer);
+    }
+
+    /** Returns whether a node has begun to rejoin, and has not learned yet that it is a voter. */
+    public boolean isRejoining(RaftPeer peer) {
+        return directory(peer).file().isSet();
+    }
+
+    Directory directory(RaftPeer peer) {
+        return directories.computeIfAbsent(peer, any -> Directory.create(++createdDirectories));
     }
 
     /**

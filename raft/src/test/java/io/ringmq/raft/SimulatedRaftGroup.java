@@ -34,9 +34,17 @@ import org.jspecify.annotations.Nullable;
  * entries only. {@link RaftGroupContract} checks that it behaves like the real group. Not thread-safe.
  */
 public final class SimulatedRaftGroup implements RaftGroup {
+    /** The time for which a read barrier waits until its entries are applied. */
+    static final int BARRIER_TICKS = 20;
+
     private record Proposal(ByteBuffer body, int recordCount, ProposalCallback callback) {}
 
     private record InFlight(long index, List<Proposal> proposals) {}
+
+    /** A read barrier that the leader has confirmed. */
+    private record Barrier(long index, long lastTick, CompletableFuture<Void> passed) {}
+
+    final SimulatedRejoining rejoining;
 
     private final SimulatedRaft raft;
     private final RaftPeer self;
@@ -48,11 +56,15 @@ public final class SimulatedRaftGroup implements RaftGroup {
     private final Set<String> withheld = new TreeSet<>();
     private final List<Proposal> batch = new ArrayList<>();
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
-    private final List<CompletableFuture<Void>> unconfirmedBarriers = new ArrayList<>();
+    private final List<CompletableFuture<Void>> failingBarriers = new ArrayList<>();
+    private final List<Barrier> confirmedBarriers = new ArrayList<>();
     private @Nullable RaftPeer leader;
     private @Nullable Throwable failure;
+    private Snapshots snapshots;
     private long term;
     private long appliedIndex;
+    private long appliedAtTick;
+    private long ticks;
     private int silentTicks;
     private boolean leading;
     private boolean stopped;
@@ -64,6 +76,8 @@ public final class SimulatedRaftGroup implements RaftGroup {
         this.applier = applier;
         this.needsCopy = needsCopy;
         this.membership = new SimulatedMembership(raft, this, applier);
+        this.rejoining = new SimulatedRejoining(raft, this, self);
+        this.snapshots = new NoSnapshots(raft.name);
         this.term = log.term(log.lastIndex());
         this.appliedIndex = applier.appliedIndex();
     }
@@ -128,7 +142,9 @@ public final class SimulatedRaftGroup implements RaftGroup {
             needsCopy.run();
             return;
         }
-        applyUpTo(committedIndex);
+        long limit = self.equals(sender) ? committedIndex : appliedAtTick + raft.entriesPerTick(self);
+        applyUpTo(Math.min(committedIndex, limit));
+        endConfirmedBarriers();
         if (!stopped && !leading && self.equals(leader) && log.term(appliedIndex) == term) {
             leading = true;
             applier.leaderStarted(term);
@@ -189,9 +205,26 @@ public final class SimulatedRaftGroup implements RaftGroup {
         return raft.membersAt(appliedIndex);
     }
 
+    /** Ends the barriers whose entries are applied, or whose time is up. */
+    private void endConfirmedBarriers() {
+        for (Barrier barrier : drain(confirmedBarriers)) {
+            if (!stopped && appliedIndex >= barrier.index) {
+                barrier.passed.complete(null);
+            } else if (stopped || ticks >= barrier.lastTick) {
+                failingBarriers.add(barrier.passed);
+            } else {
+                confirmedBarriers.add(barrier);
+            }
+        }
+    }
+
     void tick() {
+        ticks++;
+        appliedAtTick = appliedIndex;
+        endConfirmedBarriers();
         membership.poll();
-        for (CompletableFuture<Void> barrier : drain(unconfirmedBarriers)) {
+        rejoining.tick();
+        for (CompletableFuture<Void> barrier : drain(failingBarriers)) {
             barrier.completeExceptionally(new ReadBarrierException(Reason.TIMEOUT, "group " + raft.name));
         }
         if (leader != null && ++silentTicks > SimulatedRaft.TIMEOUT_TICKS) {
@@ -237,12 +270,13 @@ public final class SimulatedRaftGroup implements RaftGroup {
                     && raft.takesPart(self)
                     && raft.links.reaches(self, asked)) {
                 follow(asked, current.term, index);
-                if (!stopped && appliedIndex >= index) {
-                    barrier.complete(null);
+                if (appliedIndex >= index || !raft.lacksCompacted(this)) {
+                    confirmedBarriers.add(new Barrier(index, ticks + BARRIER_TICKS, barrier));
+                    endConfirmedBarriers();
                     return;
                 }
             }
-            unconfirmedBarriers.add(barrier);
+            failingBarriers.add(barrier);
         });
         return barrier;
     }
@@ -271,6 +305,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
         stopped = true;
         leading = false;
         leader = null;
+        rejoining.stop();
         raft.stopped(this);
     }
 
@@ -334,7 +369,12 @@ public final class SimulatedRaftGroup implements RaftGroup {
 
     @Override
     public Snapshots snapshots() {
-        return new NoSnapshots(raft.name);
+        return snapshots;
+    }
+
+    /** Gives this member snapshots, for backups. They do not affect replication. */
+    public void setSnapshots(Snapshots newSnapshots) {
+        snapshots = newSnapshots;
     }
 
     @Override

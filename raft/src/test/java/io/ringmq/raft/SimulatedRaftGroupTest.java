@@ -148,6 +148,38 @@ class SimulatedRaftGroupTest extends RaftGroupContract {
         assertEquals(List.of("a", "b"), texts(lagging));
     }
 
+    @Test
+    void aSlowFollowerAppliesInStepsAndItsBarriersWaitForThem() {
+        SimulatedRaft raft = three(1);
+        RaftPeer slow = THREE.get((THREE.indexOf(leader(raft).self()) + 1) % 3);
+        RaftGroup group = Objects.requireNonNull(groups.get(slow));
+        raft.tick();
+        Runnable end = raft.slowDown(slow, 1);
+        List.of("a", "b", "c").forEach(text -> proposeTo(leader(raft), text));
+        CompletableFuture<Void> barrier = group.readBarrier();
+
+        raft.tick();
+        assertEquals(List.of("a", "b"), texts(slow));
+        assertFalse(barrier.isDone());
+        raft.tick();
+        assertTrue(barrier.isDone() && !barrier.isCompletedExceptionally());
+
+        end.run();
+        end = raft.slowDown(slow, 0);
+        raft.tick();
+        proposeTo(leader(raft), "d");
+        barrier = group.readBarrier();
+        for (int tick = 0; tick < SimulatedRaftGroup.BARRIER_TICKS; tick++) {
+            raft.tick();
+        }
+        assertTrue(barrier.isCompletedExceptionally());
+        assertEquals(leader(raft).self(), group.leader());
+
+        end.run();
+        raft.tick();
+        assertEquals(List.of("a", "b", "c", "d"), texts(slow));
+    }
+
     private static void assertRefused(Reason reason, CompletableFuture<Void> change) {
         Throwable cause = assertThrows(CompletionException.class, change::join).getCause();
         assertEquals(reason, assertInstanceOf(MembershipException.class, cause).reason());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.LocalCluster.Member;
 import io.ringmq.raft.RaftStartException.StateMismatchException;
+import io.ringmq.raft.snapshot.SnapshotLease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,29 @@ class SnapshotTest {
             proposeToAll(cluster, "four");
             // The new leader's configuration entry makes this snapshot differ from the last one.
             assertTrue(take(cluster.leader()) > before.get(0).lastIndex());
+        }
+    }
+
+    @Test
+    void aLeaseThatOutlivesItsGroupDeletesNoLaterSnapshot() throws Exception {
+        try (LocalCluster cluster = cluster().startAll()) {
+            proposeToAll(cluster, "one");
+            Member victim = cluster.followers(cluster.leader()).get(0);
+            take(victim);
+            SnapshotLease lease =
+                    Objects.requireNonNull(victim.group.snapshots().lease());
+            int node = cluster.nodeOf(victim);
+            cluster.kill(victim);
+            Member back = cluster.start(node, new RecordingApplier(victim.applier.lastIndex()));
+            proposeToAll(cluster, "two");
+            long later = take(back);
+
+            lease.close();
+
+            assertEquals(
+                    later,
+                    Objects.requireNonNull(cluster.snapshotFiles(node).newest(), "it was deleted")
+                            .index());
         }
     }
 

@@ -53,6 +53,7 @@ public final class SoloRaftGroup implements RaftGroup {
     private volatile boolean leading = true;
     private volatile boolean member = true;
     private volatile @Nullable RaftPeer followed;
+    private List<? extends ProposedRecord> lacking = List.of();
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
     private volatile boolean losesNextResult;
@@ -159,6 +160,11 @@ public final class SoloRaftGroup implements RaftGroup {
         applier.leaderChanged(null, term);
     }
 
+    /** Lags behind an entry that is committed, until the next read barrier. */
+    public void lagBehind(List<? extends ProposedRecord> records) {
+        lacking = records;
+    }
+
     /** Appends and applies an entry, as if a leader had sent it. */
     public void replicate(List<? extends ProposedRecord> records) {
         ByteBuffer body = ByteBuffer.allocate(
@@ -201,6 +207,10 @@ public final class SoloRaftGroup implements RaftGroup {
         if (closed || failure != null) {
             return CompletableFuture.failedFuture(
                     new ReadBarrierException(ReadBarrierException.Reason.STOPPED, "group " + name));
+        }
+        if (leader() != null && !lacking.isEmpty()) {
+            replicate(lacking);
+            lacking = List.of();
         }
         return leader() != null
                 ? CompletableFuture.completedFuture(null)

@@ -4,7 +4,12 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +24,8 @@ import java.util.regex.Pattern;
  *  8, 8  bytes of heap and of disk
  *  ..    settings: number (1 byte), for each 1 if it is binding, else 0, then key and value
  *  ..    {@link ReaderSupport}, if anything follows: zone, then 1 byte: 1 if it is ready, plus 2 if it has readers
+ *  ..    external addresses, if anything follows: number (2 bytes), for each the name of a ring and the address
+ *  ..    {@link Lifecycle}, if anything follows: the name of the stop, number (2 bytes), for each a group
  * </pre>
  *
  * @param release the node's release, or empty if it does not report one
@@ -26,6 +33,8 @@ import java.util.regex.Pattern;
  * @param diskBytes one group's share of the node's disk, or 0 if it is not reported
  * @param settings the settings that must be equal on all nodes
  * @param reading the service that the node's replica offers to readers
+ * @param externalAddresses the {@code host:port} at which external clients reach the node, by ring
+ * @param lifecycle what is about to end on the node
  */
 public record Introduction(
         String release,
@@ -34,12 +43,14 @@ public record Introduction(
         long heapBytes,
         long diskBytes,
         List<Setting> settings,
-        ReaderSupport reading) {
+        ReaderSupport reading,
+        Map<String, String> externalAddresses,
+        Lifecycle lifecycle) {
 
     /** The introduction of a node that reports nothing. */
     public static final Introduction NONE = new Introduction("", 1, 1, 0, 0, List.of());
 
-    private static final int MAX_TEXT_CHARS = 256;
+    static final int MAX_TEXT_CHARS = 256;
     private static final Pattern CONTROL = Pattern.compile("\\p{C}");
 
     /**
@@ -86,6 +97,50 @@ public record Introduction(
         }
     }
 
+    /** The progress of a node's planned stop. */
+    public enum Stop {
+        NONE,
+        /** The node waits until its groups can spare it. */
+        WAITING,
+        /** The node has stopped waiting, and may exit at any moment. */
+        LEAVING
+    }
+
+    /**
+     * What is about to end on a node.
+     *
+     * @param retiredGroups the groups that run only until their nodes drop them, and so need no majority
+     */
+    public record Lifecycle(Stop stop, Set<String> retiredGroups) {
+        /** The value for a node that reports nothing. */
+        public static final Lifecycle NONE = new Lifecycle(Stop.NONE, Set.of());
+
+        public Lifecycle {
+            retiredGroups = Set.copyOf(retiredGroups);
+        }
+
+        private void write(DataOutputStream out) throws IOException {
+            out.writeUTF(stop.name());
+            out.writeShort(retiredGroups.size());
+            for (String group : retiredGroups) {
+                out.writeUTF(group);
+            }
+        }
+
+        private static Lifecycle read(DataInputStream in) throws IOException {
+            String name = text(in);
+            Stop stop = Arrays.stream(Stop.values())
+                    .filter(known -> known.name().equals(name))
+                    .findFirst()
+                    .orElse(Stop.LEAVING);
+            Set<String> retired = new HashSet<>();
+            for (int left = in.readUnsignedShort(); left > 0; left--) {
+                retired.add(text(in));
+            }
+            return new Lifecycle(stop, retired);
+        }
+    }
+
     /** A setting of this node, and the different value that a peer has. */
     public record Difference(Setting local, String remote) {
         /** Returns a description for operators. */
@@ -96,16 +151,33 @@ public record Introduction(
 
     public Introduction {
         settings = List.copyOf(settings);
+        externalAddresses = Map.copyOf(externalAddresses);
     }
 
     /** Creates an introduction that reports nothing about readers. */
     public Introduction(
             String release, int minLevel, int maxLevel, long heapBytes, long diskBytes, List<Setting> settings) {
-        this(release, minLevel, maxLevel, heapBytes, diskBytes, settings, ReaderSupport.NONE);
+        this(release, minLevel, maxLevel, heapBytes, diskBytes, settings, ReaderSupport.NONE, Map.of(), Lifecycle.NONE);
     }
 
     public Introduction withReading(ReaderSupport other) {
-        return new Introduction(release, minLevel, maxLevel, heapBytes, diskBytes, settings, other);
+        return new Introduction(
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, other, externalAddresses, lifecycle);
+    }
+
+    public Introduction withExternalAddresses(Map<String, String> byRing) {
+        return new Introduction(
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, byRing, lifecycle);
+    }
+
+    public Introduction withLifecycle(Lifecycle other) {
+        return new Introduction(
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, externalAddresses, other);
+    }
+
+    /** Returns whether the node reports that a group is retired. */
+    public boolean hasRetired(String group) {
+        return lifecycle.retiredGroups.contains(group);
     }
 
     public boolean hasRelease() {
@@ -154,8 +226,19 @@ public record Introduction(
             out.writeUTF(setting.key);
             out.writeUTF(setting.value);
         }
-        if (!reading.equals(ReaderSupport.NONE)) {
+        boolean hasLifecycle = !lifecycle.equals(Lifecycle.NONE);
+        if (!reading.equals(ReaderSupport.NONE) || !externalAddresses.isEmpty() || hasLifecycle) {
             reading.write(out);
+        }
+        if (!externalAddresses.isEmpty() || hasLifecycle) {
+            out.writeShort(externalAddresses.size());
+            for (Map.Entry<String, String> ring : externalAddresses.entrySet()) {
+                out.writeUTF(ring.getKey());
+                out.writeUTF(ring.getValue());
+            }
+        }
+        if (hasLifecycle) {
+            lifecycle.write(out);
         }
     }
 
@@ -171,13 +254,19 @@ public record Introduction(
             settings.add(new Setting(text(in), text(in), binding));
         }
         ReaderSupport reading = in.available() > 0 ? ReaderSupport.read(in) : ReaderSupport.NONE;
-        return new Introduction(release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading);
+        Map<String, String> external = new HashMap<>();
+        for (int left = in.available() > 0 ? in.readUnsignedShort() : 0; left > 0; left--) {
+            external.put(text(in), text(in));
+        }
+        Lifecycle lifecycle = in.available() > 0 ? Lifecycle.read(in) : Lifecycle.NONE;
+        return new Introduction(
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, external, lifecycle);
     }
 
     /**
      * Reads a string, limiting its length and replacing control characters, because it ends up in logs and terminals.
      */
-    private static String text(DataInputStream in) throws IOException {
+    static String text(DataInputStream in) throws IOException {
         String text = in.readUTF();
         if (text.length() > MAX_TEXT_CHARS) {
             throw new IOException(

@@ -49,7 +49,7 @@ enum MessageKind {
     INSTALL_SNAPSHOT_RESPONSE(11, InstallSnapshotResponse.class, InstallSnapshotResponse.parser()),
     GET_FILE(12, GetFileRequest.class, GetFileRequest.parser()),
     GET_FILE_RESPONSE(13, GetFileResponse.class, GetFileResponse.parser()),
-    /** The request for a peer's view of a group. It holds the group's name. */
+    /** The request for a peer's view of a group. It holds the group's name, or a {@link RejoinRequest}. */
     ORIGIN(14, StringValue.class, StringValue.parser()),
     /** The response, which starts with an {@link io.ringmq.raft.rpc.ReplicaOrigin}. */
     ORIGIN_RESPONSE(15, BytesValue.class, BytesValue.parser());

@@ -1,5 +1,7 @@
 package io.ringmq.raft.rpc;
 
+import java.util.concurrent.CompletableFuture;
+
 /** Controls what a group on this node may take part in, and supplies what its peers learn about it. Thread-safe. */
 public interface ParticipationGate {
     /** Returns whether the group accepts vote requests and entries. If not, its peers are told to retry. */
@@ -13,4 +15,11 @@ public interface ParticipationGate {
 
     /** Returns this node's view of the group. */
     PeerView view();
+
+    /**
+     * Serves a node that asks to rejoin the group.
+     *
+     * @throws IllegalArgumentException if the request has no valid address
+     */
+    CompletableFuture<RejoinResponse> rejoin(RejoinRequest request);
 }

@@ -23,6 +23,11 @@ public record PeerView(ReplicaOrigin origin, Standing standing, Introduction int
         this(origin, standing, Introduction.NONE);
     }
 
+    /** Returns whether the node has a log and is not in doubt, so that it would vote as a voter. */
+    public boolean isTrusted() {
+        return origin.hasLog() && standing.doubt() == Doubt.NONE;
+    }
+
     BytesValue encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -104,7 +109,12 @@ public record PeerView(ReplicaOrigin origin, Standing standing, Introduction int
         /**
          * The node may have lost entries, but takes part in elections because no leader could be elected without it.
          */
-        WAIVED(2);
+        WAIVED(2),
+        /**
+         * The node has joined with an empty log, and has not caught up yet. This doubt is never waived. Peers and
+         * earlier releases read it as {@link #OPEN}.
+         */
+        JOINING(1);
 
         private final int number;
 

@@ -3,8 +3,10 @@ package io.ringmq.raft.rpc;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.StringValue;
@@ -284,27 +286,42 @@ public final class RaftTransport implements AutoCloseable {
      *     yet
      */
     public CompletableFuture<PeerView> view(Endpoint peer, String group, long timeoutMs) {
-        CompletableFuture<PeerView> future = new CompletableFuture<>();
+        return query(peer, StringValue.of(group), PeerView::decode, null, timeoutMs);
+    }
+
+    /** Sends a request to rejoin to the leader. The future is like that of {@link #view}. */
+    public CompletableFuture<RejoinResponse> rejoin(Endpoint leader, RejoinRequest request, long timeoutMs) {
+        return query(leader, request.encode(), RejoinResponse::decode, RejoinResponse.UNSUPPORTED, timeoutMs);
+    }
+
+    private <T> CompletableFuture<T> query(
+            Endpoint peer, StringValue query, Decoder<T> decoder, @Nullable T ifNoGroup, long timeoutMs) {
+        CompletableFuture<T> future = new CompletableFuture<>();
         try {
-            link(peer).send(StringValue.of(group), new ViewCallback(future), timeoutMs);
+            link(peer).send(query, new QueryCallback<>(future, decoder, ifNoGroup), timeoutMs);
         } catch (RemotingException e) {
             future.completeExceptionally(e);
         }
         return future;
     }
 
-    private static final class ViewCallback implements InvokeCallback {
-        private final CompletableFuture<PeerView> future;
+    private interface Decoder<T> {
+        T decode(BytesValue response) throws IOException;
+    }
 
-        ViewCallback(CompletableFuture<PeerView> future) {
-            this.future = future;
-        }
-
+    private record QueryCallback<T>(
+            CompletableFuture<T> future,
+            Decoder<T> decoder,
+            @Nullable T ifNoGroup) implements InvokeCallback {
         @Override
         public void complete(@Nullable Object result, @Nullable Throwable failure) {
             try {
                 if (result instanceof BytesValue response) {
-                    future.complete(PeerView.decode(response));
+                    future.complete(decoder.decode(response));
+                } else if (ifNoGroup != null
+                        && result instanceof ErrorResponse error
+                        && error.getErrorCode() == RaftError.ENOENT.getNumber()) {
+                    future.complete(ifNoGroup);
                 } else {
                     future.completeExceptionally(new IOException("no response: " + result, failure));
                 }

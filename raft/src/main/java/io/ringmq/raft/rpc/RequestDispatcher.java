@@ -234,6 +234,8 @@ final class RequestDispatcher {
             } else {
                 endpoint.install(request, new RpcRequestClosure(responder, emptyResponse));
             }
+        } else if (message instanceof StringValue request && RejoinRequest.isOne(request)) {
+            rejoin(request, responder);
         } else if (message instanceof StringValue request) {
             ParticipationGate gate = gates.get(request.getValue());
             PeerView view = gate == null ? null : gate.view();
@@ -244,6 +246,25 @@ final class RequestDispatcher {
         } else {
             responder.sendResponse(
                     error(null, RaftError.EINVAL, message.getClass().getSimpleName() + " is no request"));
+        }
+    }
+
+    private void rejoin(StringValue query, ResponseSink responder) {
+        try {
+            RejoinRequest request = RejoinRequest.decode(query);
+            ParticipationGate gate = gates.get(request.group());
+            if (gate == null) {
+                // ENOENT would mean an earlier release.
+                responder.sendResponse(error(null, RaftError.EBUSY, "group " + request.group() + " is not open here"));
+                return;
+            }
+            var unused = gate.rejoin(request)
+                    .whenComplete((response, failure) -> responder.sendResponse(
+                            failure == null
+                                    ? response.encode()
+                                    : error(null, RaftError.EINTERNAL, "request failed: " + failure.getMessage())));
+        } catch (IllegalArgumentException e) {
+            responder.sendResponse(error(null, RaftError.EINVAL, String.valueOf(e.getMessage())));
         }
     }
 

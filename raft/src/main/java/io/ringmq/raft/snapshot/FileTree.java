@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Durable operations on files and directories. Snapshots use paths directly because RocksDB does. */
-final class FileTree {
+public final class FileTree {
 
     private static final int READ_BYTES = 1 << 20;
 
     private FileTree() {}
 
     /** Deletes a directory recursively. Does nothing if it is absent. */
-    static void delete(Path root) throws IOException {
+    public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

@@ -40,7 +40,8 @@ public final class InstallDirectory {
      * The files that belong to this node regardless of which log it installs: its term and vote, its directory id and
      * its doubt.
      */
-    private static final List<String> NODE_LOCAL_FILES = List.of("raft-meta", "raft-origin", "raft-boot");
+    private static final List<String> NODE_LOCAL_FILES =
+            List.of("raft-meta", "raft-origin", "raft-boot", "raft-rejoin");
 
     private final Path root;
     private final Path install;
@@ -129,6 +130,15 @@ public final class InstallDirectory {
             throw new SnapshotException("the copy of file " + file.name() + " does not have its checksum");
         }
         FileTree.force(path);
+    }
+
+    /** Replaces a directory with the state of the completely copied snapshot, which can then be opened there. */
+    public void copyStateTo(Path directory) throws IOException {
+        FileTree.delete(directory);
+        FileTree.createDirectory(directory);
+        for (Path file : FileTree.list(snapshot.resolve("state"))) {
+            SnapshotFiles.linkOrCopy(file, directory.resolve(String.valueOf(file.getFileName())));
+        }
     }
 
     /**

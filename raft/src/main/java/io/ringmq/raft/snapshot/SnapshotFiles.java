@@ -330,7 +330,7 @@ public final class SnapshotFiles {
     }
 
     /** Hard-links SST and blob files, which RocksDB never modifies, and copies all other files. */
-    private static void linkOrCopy(Path from, Path to) throws IOException {
+    static void linkOrCopy(Path from, Path to) throws IOException {
         String name = from.toString();
         if (name.endsWith(".sst") || name.endsWith(".blob")) {
             Files.createLink(to, from);

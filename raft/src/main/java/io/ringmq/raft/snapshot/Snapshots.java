@@ -23,4 +23,8 @@ public interface Snapshots {
     /** Returns the time when the newest snapshot was finished, by the file system's clock, or null if there is none. */
     @Nullable
     Instant newestTakenAt();
+
+    /** Returns a lease of the newest snapshot, or null if there is none. */
+    @Nullable
+    SnapshotLease lease();
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *  size  field
  *  4     magic "RQBT"
  *  2     version, 1
- *  1     flags: 1 the log was written without forcing it, 2 clean shutdown
+ *  1     flags: 1 the log was written without forcing it, 2 clean shutdown, 4 the doubt is that of a joining node
  *  1     doubt: 0 none, 1 open, 2 waived
  *  ..    boot id (2 bytes length, modified UTF-8), empty if it was not known
  *  4     CRC32C over everything before
@@ -35,6 +35,7 @@ public final class BootFile {
     private static final int VERSION = 1;
     private static final int UNFORCED = 1;
     private static final int CLOSED = 2;
+    private static final int JOINING = 4;
 
     private final ChecksummedFile file;
     private final Start start;
@@ -64,6 +65,10 @@ public final class BootFile {
         }
 
         Doubt doubtAt(Start next) {
+            if (doubt == Doubt.JOINING) {
+                // A node that is still empty queries its peers again, and may have to found the group with them.
+                return next.hasLog ? doubt : Doubt.NONE;
+            }
             return mayHaveLost(next) ? Doubt.OPEN : doubt;
         }
     }
@@ -88,6 +93,21 @@ public final class BootFile {
         return begin(file, start, before.doubtAt(start));
     }
 
+    /**
+     * Turns the doubt of a stopped node that was joining into an ordinary one, which ends when the node leads.
+     *
+     * @return whether the node was joining
+     */
+    public static boolean endJoining(Disk disk) throws IOException {
+        ChecksummedFile file = new ChecksummedFile(disk, NAME);
+        byte[] content = file.exists() ? file.read() : null;
+        if (content == null || decode(content).doubt != Doubt.JOINING) {
+            return false;
+        }
+        new BootFile(file, new Start(null, true, true), Doubt.OPEN).save(false, Doubt.OPEN);
+        return true;
+    }
+
     private static BootFile begin(ChecksummedFile file, Start start, Doubt doubt) throws IOException {
         BootFile boot = new BootFile(file, start, doubt);
         boot.save(false, doubt);
@@ -100,7 +120,8 @@ public final class BootFile {
                 throw new IOException(NAME + " was written by another release");
             }
             int flags = in.readUnsignedByte();
-            Doubt doubt = Doubt.of(in.readUnsignedByte());
+            Doubt stored = Doubt.of(in.readUnsignedByte());
+            Doubt doubt = (flags & JOINING) != 0 ? Doubt.JOINING : stored;
             return new PreviousRun(in.readUTF(), (flags & UNFORCED) != 0, (flags & CLOSED) != 0, doubt);
         }
     }
@@ -108,6 +129,11 @@ public final class BootFile {
     /** Returns whether this node may have lost entries that it acknowledged. */
     public Doubt doubt() {
         return doubt;
+    }
+
+    /** Returns whether this node has joined empty and has not caught up yet. */
+    public boolean isJoining() {
+        return doubt == Doubt.JOINING;
     }
 
     /** Durably changes the doubt. */
@@ -126,7 +152,9 @@ public final class BootFile {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(MAGIC);
             out.writeShort(VERSION);
-            out.writeByte((start.unforced ? UNFORCED : 0) | (closed ? CLOSED : 0));
+            out.writeByte((start.unforced ? UNFORCED : 0)
+                    | (closed ? CLOSED : 0)
+                    | (nextDoubt == Doubt.JOINING ? JOINING : 0));
             out.writeByte(nextDoubt.number());
             out.writeUTF(start.bootId == null ? "" : start.bootId);
         }

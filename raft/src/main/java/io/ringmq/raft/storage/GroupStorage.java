@@ -21,6 +21,7 @@ import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameInput;
 import io.ringmq.store.commitlog.FrameType;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,12 +46,14 @@ public final class GroupStorage implements JRaftServiceFactory, EntrySource {
      *     change in progress
      * @param writes times every change of the log
      * @param repaired reads entries that may be damaged
+     * @param joining returns whether the node has joined empty and has not caught up yet
      */
     public record Listener(
             Consumer<Throwable> failed,
             Consumer<List<Endpoint>> members,
             DiskOperationTimer writes,
-            RepairingReader repaired) {}
+            RepairingReader repaired,
+            BooleanSupplier joining) {}
 
     /**
      * Creates the storage.
@@ -135,7 +138,7 @@ public final class GroupStorage implements JRaftServiceFactory, EntrySource {
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new MetaStorage(meta, listener.failed);
+        return new MetaStorage(meta, listener.joining, listener.failed);
     }
 
     /** Returns a codec that is never used, because JRaft does not encode the entries of this storage. */

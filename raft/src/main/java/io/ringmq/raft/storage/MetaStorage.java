@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,12 +20,14 @@ final class MetaStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MetaStorage.class);
 
     private final RaftMetaFile file;
+    private final BooleanSupplier joining;
     private final Consumer<Throwable> failed;
     private @Nullable NodeImpl node;
     private boolean broken;
 
-    MetaStorage(RaftMetaFile file, Consumer<Throwable> failed) {
+    MetaStorage(RaftMetaFile file, BooleanSupplier joining, Consumer<Throwable> failed) {
         this.file = file;
+        this.joining = joining;
         this.failed = failed;
     }
 
@@ -61,6 +64,12 @@ final class MetaStorage implements RaftMetaStorage {
 
     @Override
     public boolean setTermAndVotedFor(long term, PeerId peer) {
+        if (joining.getAsBoolean() && node != null && peer.equals(node.getServerId())) {
+            // Its former self was the only voter at this point of the log, so the election needs no request that the
+            // gate could refuse. JRaft steps down if its own vote is not saved.
+            save(term, "");
+            return false;
+        }
         return save(term, text(peer));
     }
 

@@ -67,6 +67,14 @@ class BootFileTest {
     }
 
     @Test
+    void theDoubtOfAJoiningNodeOutlastsACrashedMachineUnlessItsLogIsEmpty() throws IOException {
+        async("one").doubt(Doubt.JOINING);
+        assertEquals(Doubt.JOINING, async("two").doubt());
+        firstStart("two", true);
+        assertEquals(Doubt.OPEN, Doubt.of(Doubt.JOINING.number()));
+    }
+
+    @Test
     void anUnknownBootIdCountsAsAPossibleCrash() throws IOException {
         firstStart("one", true);
         assertEquals(

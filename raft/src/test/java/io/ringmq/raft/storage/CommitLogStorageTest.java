@@ -44,8 +44,8 @@ class CommitLogStorageTest {
     private final List<Throwable> failures = new ArrayList<>();
     private CommitLog log = open();
     private StoredGate gate = new StoredGate(log);
-    private final GroupStorage.Listener listener =
-            new GroupStorage.Listener(failures::add, member -> {}, new DiskOperationTimer(() -> 0), Supplier::get);
+    private final GroupStorage.Listener listener = new GroupStorage.Listener(
+            failures::add, member -> {}, new DiskOperationTimer(() -> 0), Supplier::get, () -> false);
     private CommitLogStorage storage =
             new CommitLogStorage(log, new RecentEntries(), gate, listener, new RaftOptions());
 
@@ -180,7 +180,8 @@ class CommitLogStorageTest {
                     throw new OutOfMemoryError("Cannot reserve direct buffer memory");
                 },
                 new DiskOperationTimer(() -> 0),
-                Supplier::get);
+                Supplier::get,
+                () -> false);
         storage = new CommitLogStorage(log, new RecentEntries(), gate, broke, new RaftOptions());
         assertEquals(0, storage.appendEntries(list(configuration(1, 1, "a:1"))));
         assertEquals(1, failures.size());

@@ -205,6 +205,9 @@ final class StatusReport {
                     .append(String.join(", ", status.raft().withheld()))
                     .append('\n');
         }
+        if (status.backup() != null) {
+            remarks.append(describe(status.backup(), status.raft().role().equals("leader")));
+        }
         ScrubView scrub = status.node().scrub();
         if (scrub != null && scrub.damaged() > 0) {
             remarks.append("    its logs were damaged at ")
@@ -214,6 +217,27 @@ final class StatusReport {
                     .append(" of them are mended\n");
         }
         return remarks.toString();
+    }
+
+    private static String describe(ReplicaStatusBody.BackupView backup, boolean leads) {
+        StringBuilder text = new StringBuilder();
+        if (leads) {
+            text.append("    backup: ")
+                    .append(
+                            backup.ageMs() < 0
+                                    ? "no restore point yet"
+                                    : "last restore point " + age(backup.ageMs()) + " ago")
+                    .append(backup.pendingBytes() < MIB ? "" : ", " + backup.pendingBytes() / MIB + " MiB to upload")
+                    .append(backup.holes() == 0 ? "" : ", gaps: " + backup.holes())
+                    .append('\n');
+        }
+        if (backup.problem() != null) {
+            // The text may quote the store's response.
+            text.append("    WARNING: the backup fails: ")
+                    .append(backup.problem().replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
+                    .append('\n');
+        }
+        return text.toString();
     }
 
     private static String row(Object... cells) {

@@ -87,10 +87,11 @@ public final class Diagnosis {
     }
 
     private void reportUnreachableLeader(String leader) {
-        report(leader + " leads, as its followers say, "
-                + (anyReplicaRejectsKey()
-                        ? "and has another admin key or none; give every node the same adminKeyFile"
-                        : "and does not answer here; see whether its advertisedAddress is right and can be reached"));
+        report(
+                leader + " leads, as its followers say, "
+                        + (anyReplicaRejectsKey()
+                                ? "and has another admin key or none; give every node the same adminKeyFile"
+                                : "and does not answer here; see whether its advertisedAddress is right and can be reached, or from outside its externalAddress"));
     }
 
     private void reportNoLeader() {
@@ -101,11 +102,16 @@ public final class Diagnosis {
                 .orElse(List.of());
         List<String> unreachable =
                 voters.stream().filter(voter -> !hasResponded(voter)).toList();
+        List<String> running = unreachable.stream()
+                .filter(voter -> portProbe.apply(voter) == PortListening.YES)
+                .toList();
         int majority = voters.size() / 2 + 1;
         if (voters.size() - unreachable.size() >= majority) {
             report(
                     "has no leader and takes no messages; an election takes a second or two. If it stays so, the logs of its"
                             + " nodes tell why");
+        } else if (!running.isEmpty()) {
+            reportEmptyVoters(unreachable, running, voters.size() - running.size() >= majority);
         } else {
             report("has no leader and takes no messages"
                     + (voters.isEmpty()
@@ -113,6 +119,20 @@ public final class Diagnosis {
                             : ": " + majority + " of its " + voters.size() + " voters have to run. Start "
                                     + String.join(", ", unreachable)));
         }
+    }
+
+    /** Reports voters that run without being registered, as nodes do that have lost their disks. */
+    private void reportEmptyVoters(List<String> missing, List<String> running, boolean othersSuffice) {
+        List<String> down =
+                missing.stream().filter(voter -> !running.contains(voter)).toList();
+        String start = down.isEmpty() ? "" : "Start " + String.join(", ", down) + ". ";
+        String recovery =
+                " If they have lost their disks, no majority has the data, and no node rejoins by itself. Bring a disk"
+                        + " back, or accept a possible loss with raft-admin unsafe-recover on the stopped node that has the most"
+                        + " data: docs/how-to/repair.md#unsafe-recovery";
+        report("has no leader and takes no messages. " + start
+                + "These voters run and take no part, and their logs tell why: " + String.join(", ", running) + "."
+                + (othersSuffice ? "" : recovery));
     }
 
     private boolean hasResponded(String voter) {
@@ -136,7 +156,7 @@ public final class Diagnosis {
         return switch (portProbe.apply(address)) {
             case YES ->
                 "runs and takes no part. If it has lost its disk: " + rejoinCommands(address)
-                        + ". If not, its log tells why";
+                        + ", unless it does that itself (rejoinVolume). If not, its log tells why";
             case NO ->
                 "is down; start it, or give its place to another node with: raft-admin replace " + address
                         + " NEWHOST:PORT";

@@ -79,6 +79,7 @@ class StatusReportTest {
                         new NodeView(0, false, 0, null, null, "anybody may write", "2031-02-03T04:05:06Z", null),
                         null,
                         null,
+                        null,
                         null))
                 .map(status -> new ReplicaReport(
                         status.nodeId(), ReplicaStatusBody.decode(ByteBuffer.wrap(status.encode())), null))
@@ -93,11 +94,34 @@ class StatusReportTest {
                 """, table.substring(table.indexOf("WARNING")));
     }
 
+    private static ReplicaReport with(ReplicaStatusBody.BackupView backup, ReplicaReport replica) {
+        ReplicaStatusBody old = Objects.requireNonNull(replica.status());
+        byte[] body = new ReplicaStatusBody(
+                        "r", old.nodeId(), old.raft(), old.log(), null, old.node(), null, null, null, backup)
+                .encode();
+        return new ReplicaReport(replica.address(), ReplicaStatusBody.decode(ByteBuffer.wrap(body)), null);
+    }
+
+    @Test
+    void theLeaderShowsTheBackupAndEveryNodeItsFailure() {
+        String table = StatusReport.table(List.of(new RingStatus(
+                "r",
+                List.of(
+                        with(new ReplicaStatusBody.BackupView("d/", true, 4_000, 3 << 20, 1, null), leader),
+                        with(new ReplicaStatusBody.BackupView("d/", false, -1, 0, 0, "403\u001b"), follower)))));
+
+        assertEquals(
+                List.of(
+                        "    backup: last restore point 4s ago, 3 MiB to upload, gaps: 1",
+                        "    WARNING: the backup fails: 403?"),
+                table.lines().filter(line -> line.contains("backup")).toList());
+    }
+
     private static ReplicaReport upgraded(ReplicaReport replica) {
         ReplicaStatusBody old = Objects.requireNonNull(replica.status());
         ReplicaRelease release = new ReplicaRelease("0.2.0", 1, 2, 1, List.of(), List.of());
         byte[] body = new ReplicaStatusBody(
-                        "r", old.nodeId(), old.raft(), old.log(), null, old.node(), null, null, release)
+                        "r", old.nodeId(), old.raft(), old.log(), null, old.node(), null, null, release, null)
                 .encode();
         return new ReplicaReport(replica.address(), ReplicaStatusBody.decode(ByteBuffer.wrap(body)), null);
     }
@@ -183,6 +207,7 @@ class StatusReportTest {
                         null,
                         null),
                 failure,
+                null,
                 null,
                 null);
         return new ReplicaReport("c:" + node, status, null);

@@ -45,6 +45,7 @@ class DiagnosisTest {
                         new NodeView(1, false, 0, null, refuses, null, null, null),
                         null,
                         null,
+                        null,
                         null),
                 null);
     }
@@ -81,7 +82,8 @@ class DiagnosisTest {
         ReplicaRelease release = new ReplicaRelease("0.2.0", 1, 2, 2, conflicts, conflicts);
         return new ReplicaReport(
                 "c:" + node,
-                new ReplicaStatusBody("r", "n" + node, raft, plain.log(), null, plain.node(), null, null, release),
+                new ReplicaStatusBody(
+                        "r", "n" + node, raft, plain.log(), null, plain.node(), null, null, release, null),
                 null);
     }
 
@@ -142,6 +144,17 @@ class DiagnosisTest {
                 "2 of its 3 voters have to run",
                 "Start h:0, h:2");
         assertSays(only(PortListening.NO, first, second), "an election takes a second or two");
+    }
+
+    @Test
+    void aRingWhoseMajorityIsEmptyNamesTheRecovery() {
+        assertSays(only(PortListening.YES, first), "has no leader", "take no part", "h:0, h:2", "unsafe-recover");
+        String withOneDown = Diagnosis.of(
+                        new RingStatus("r", List.of(first)),
+                        address -> address.equals("h:0") ? PortListening.NO : PortListening.YES)
+                .get(0);
+        assertSays(withOneDown, "Start h:0.", "h:2");
+        assertFalse(withOneDown.contains("unsafe-recover"), withOneDown);
     }
 
     @Test

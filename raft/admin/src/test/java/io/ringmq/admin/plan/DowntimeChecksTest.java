@@ -65,7 +65,7 @@ class DowntimeChecksTest {
             return new ReplicaReport(
                     "c:" + node,
                     new ReplicaStatusBody(
-                            "r", "n" + node, raft, new LogView(9, 9, 9, 9, 0, 9), null, view, null, null, null),
+                            "r", "n" + node, raft, new LogView(9, 9, 9, 9, 0, 9), null, view, null, null, null, null),
                     null);
         }
 
