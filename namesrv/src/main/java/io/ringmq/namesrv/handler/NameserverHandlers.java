@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** The table of all request codes that the nameserver serves. */
@@ -25,25 +26,28 @@ public final class NameserverHandlers {
      */
     public static HandlerTable table(LiveRoutes routes, KvStore settings, Map<String, String> configuration) {
         HandlerTable.Builder table = HandlerTable.builder();
-        add(table, new RouteHandlers(routes, settings));
+        add(table, new RouteHandlers(routes::current, settings), new RouteHandlers(routes::external, settings));
         add(table, new RegistrationHandlers(routes, settings));
         add(table, new KvHandlers(settings));
         addConfiguration(table, configuration);
         return table.build();
     }
 
-    private static void add(HandlerTable.Builder table, RouteHandlers routes) {
-        table.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, responding(routes::route))
-                .on(RequestCode.GET_BROKER_MEMBER_GROUP, responding(routes::members))
-                .on(RequestCode.GET_BROKER_CLUSTER_INFO, responding(routes::clusterInfo))
-                .on(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, responding(routes::allTopics))
-                .on(RequestCode.GET_TOPICS_BY_CLUSTER, responding(routes::topicsOfCluster))
-                .on(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS, responding(routes::systemTopics))
-                .on(RequestCode.GET_UNIT_TOPIC_LIST, responding(routes::topicsOfUnits))
-                .on(RequestCode.GET_HAS_UNIT_SUB_TOPIC_LIST, responding(routes::topicsSubscribedByUnits))
+    private static void add(HandlerTable.Builder table, RouteHandlers internal, RouteHandlers external) {
+        Function<BiFunction<RouteHandlers, Command, Command>, RequestHandler> bySide =
+                handler -> (request, responder) -> responder.reply(
+                        handler.apply(responder.connection().isExternal() ? external : internal, request));
+        table.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, bySide.apply(RouteHandlers::route))
+                .on(RequestCode.GET_BROKER_MEMBER_GROUP, bySide.apply(RouteHandlers::members))
+                .on(RequestCode.GET_BROKER_CLUSTER_INFO, bySide.apply(RouteHandlers::clusterInfo))
+                .on(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, bySide.apply(RouteHandlers::allTopics))
+                .on(RequestCode.GET_TOPICS_BY_CLUSTER, bySide.apply(RouteHandlers::topicsOfCluster))
+                .on(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS, bySide.apply(RouteHandlers::systemTopics))
+                .on(RequestCode.GET_UNIT_TOPIC_LIST, bySide.apply(RouteHandlers::topicsOfUnits))
+                .on(RequestCode.GET_HAS_UNIT_SUB_TOPIC_LIST, bySide.apply(RouteHandlers::topicsSubscribedByUnits))
                 .on(
                         RequestCode.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST,
-                        responding(routes::topicsOfNoUnitSubscribedByUnits));
+                        bySide.apply(RouteHandlers::topicsOfNoUnitSubscribedByUnits));
     }
 
     private static void add(HandlerTable.Builder table, RegistrationHandlers brokers) {

@@ -40,6 +40,7 @@ import io.ringmq.remoting.transport.Connection;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.server.registration.RegistrationFields;
 import io.ringmq.server.registration.RegistrationFields.Acceptance;
+import io.ringmq.server.registration.RegistrationFields.ExternalAddresses;
 import io.ringmq.server.registration.RegistrationFields.TopicPart;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -80,6 +81,11 @@ final class RegistrationHandlers {
      */
     void register(Command request, Responder responder) {
         RegisterBrokerHeader header = RegisterBrokerHeader.parse(request);
+        if (responder.connection().isExternal()) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "this is the nameserver's external port, which is for clients; write its main port in namesrvAddr");
+        }
         if (BrokerNames.isStandby(header.brokerName())) {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER,
@@ -102,7 +108,9 @@ final class RegistrationHandlers {
                         header.brokerAddress(),
                         header.haServerAddress(),
                         RegistrationFields.node(request),
-                        RegistrationFields.ringAddress(request))
+                        RegistrationFields.ringAddress(request),
+                        ExternalAddresses.of(request).address(),
+                        ExternalAddresses.of(request).ringAddress())
                 .anyMatch(text -> text.length() > RouteTable.MAX_NAME_LENGTH)) {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER,
@@ -172,6 +180,10 @@ final class RegistrationHandlers {
         if (result.refusal() != null && registration.version().term() < highestTerm) {
             response = RegistrationFields.outdatedBy(response, highestTerm);
         }
+        Optional<String> sharing = result.table().sharingExternalAddress(registration.broker());
+        if (sharing.isPresent()) {
+            response = RegistrationFields.withSameExternalAddress(response, sharing.get());
+        }
         return result.duplicateNode() == null
                 ? response
                 : RegistrationFields.withSameAddress(response, result.duplicateNode());
@@ -239,7 +251,8 @@ final class RegistrationHandlers {
                 header.brokerAddress(),
                 header.haServerAddress(),
                 timeoutMs == null ? 0 : timeoutMs,
-                RegistrationFields.ringAddress(request));
+                RegistrationFields.ringAddress(request),
+                ExternalAddresses.of(request));
         return new BrokerRegistration(
                 broker,
                 new TopicVersion(version.stateVersion(), version.timestampMs(), version.counter()),

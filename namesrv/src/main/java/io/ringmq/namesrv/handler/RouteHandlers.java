@@ -5,7 +5,6 @@ import static io.ringmq.namesrv.handler.NameserverHandlers.success;
 import io.ringmq.namesrv.kv.KvStore;
 import io.ringmq.namesrv.route.BrokerAddresses;
 import io.ringmq.namesrv.route.BrokerIdentity;
-import io.ringmq.namesrv.route.LiveRoutes;
 import io.ringmq.namesrv.route.RouteTable;
 import io.ringmq.namesrv.route.TopicLocation;
 import io.ringmq.namesrv.route.TopicQueues;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +55,10 @@ final class RouteHandlers {
 
     private static final int UNIT_SUBSCRIPTION = 2;
 
-    private final LiveRoutes routes;
+    private final Supplier<RouteTable> routes;
     private final KvStore settings;
 
-    RouteHandlers(LiveRoutes routes, KvStore settings) {
+    RouteHandlers(Supplier<RouteTable> routes, KvStore settings) {
         this.routes = routes;
         this.settings = settings;
     }
@@ -66,7 +66,7 @@ final class RouteHandlers {
     /** Returns the route of a topic, in the JSON dialect that the client's release reads. */
     Command route(Command request) {
         GetRouteInfoHeader header = GetRouteInfoHeader.parse(request);
-        RouteTable table = routes.current();
+        RouteTable table = routes.get();
         boolean clientFindsLeaders = LeaderFields.requestsPlainRoute(request);
         List<TopicLocation> locations =
                 clientFindsLeaders ? table.route(header.topic()) : table.stockRoute(header.topic());
@@ -125,7 +125,7 @@ final class RouteHandlers {
     Command clusterInfo(Command request) {
         Map<String, BrokerData> byName = new TreeMap<>();
         Map<String, List<String>> namesByCluster = new TreeMap<>();
-        List<BrokerAddresses> all = routes.current().brokers();
+        List<BrokerAddresses> all = routes.get().brokers();
         for (BrokerAddresses brokers : all) {
             byName.put(brokers.brokerName(), brokerData(brokers));
             namesByCluster
@@ -135,7 +135,7 @@ final class RouteHandlers {
         if (!LeaderFields.requestsPlainBrokers(request)) {
             // Stock tools resolve a route's broker names here. Standbys are in no cluster's list, which keeps them out
             // of broker listings.
-            routes.current().standbys().forEach(standby -> byName.put(standby.brokerName(), brokerData(standby)));
+            routes.get().standbys().forEach(standby -> byName.put(standby.brokerName(), brokerData(standby)));
         }
         ClusterInfo info = new ClusterInfo(byName, namesByCluster);
         return successWithApacheBrokers(request, all.stream()).withBody(info.encode(style(request, false)));
@@ -144,7 +144,7 @@ final class RouteHandlers {
     /** Returns the members of a broker group. An unknown broker name has no members. */
     Command members(Command request) {
         GetBrokerMemberGroupHeader header = GetBrokerMemberGroupHeader.parse(request);
-        Map<Long, String> addresses = routes.current()
+        Map<Long, String> addresses = routes.get()
                 .brokers(header.brokerName())
                 .filter(brokers -> brokers.cluster().equals(header.clusterName()))
                 .<Map<Long, String>>map(brokers -> brokers.byId())
@@ -160,7 +160,7 @@ final class RouteHandlers {
     Command systemTopics(Command request) {
         SortedSet<String> names = new TreeSet<>();
         String address = null;
-        for (BrokerAddresses brokers : routes.current().brokers()) {
+        for (BrokerAddresses brokers : routes.get().brokers()) {
             names.add(brokers.cluster());
             names.add(brokers.brokerName());
             if (address == null) {
@@ -172,12 +172,12 @@ final class RouteHandlers {
     }
 
     Command allTopics(Command request) {
-        return topicList(request, routes.current().topics(null));
+        return topicList(request, routes.get().topics(null));
     }
 
     Command topicsOfCluster(Command request) {
         String cluster = TopicsByClusterHeader.parse(request).clusterName();
-        return topicList(request, routes.current().topics(cluster));
+        return topicList(request, routes.get().topics(cluster));
     }
 
     Command topicsOfUnits(Command request) {
@@ -193,7 +193,7 @@ final class RouteHandlers {
     }
 
     private Command topicsWithFlags(Command request, int mask, int expected) {
-        return topicList(request, routes.current().topicsWith(flags -> (flags & mask) == expected));
+        return topicList(request, routes.get().topicsWith(flags -> (flags & mask) == expected));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.ringmq.remoting.transport.Gate;
 import io.ringmq.remoting.transport.MemoryPlan.Share;
 import io.ringmq.remoting.transport.ProcessLimits;
 import io.ringmq.remoting.transport.RemotingServer;
+import io.ringmq.remoting.transport.ResponseTranslator;
 import io.ringmq.remoting.transport.ServerOptions;
 import io.ringmq.server.access.AccessSettings;
 import io.ringmq.server.access.AuditLog;
@@ -24,6 +25,7 @@ import io.ringmq.server.http.MonitoringEndpoints;
 import io.ringmq.server.process.AuditFiles;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,6 +47,7 @@ public final class Nameserver implements AutoCloseable {
     private final @Nullable AuditFiles auditFiles;
     private final @Nullable AuditLog audit;
     private final RemotingServer server;
+    private final OptionalInt externalPort;
     private final @Nullable HttpServer http;
     private final @Nullable MonitoringEndpoints monitoring;
     private final @Nullable HealthPort health;
@@ -81,6 +84,7 @@ public final class Nameserver implements AutoCloseable {
             long maxRequestBytes)
             throws IOException {
         this.routes = routes;
+        externalPort = config.externalPort();
         this.certificates = certificates;
         KvStore settings = KvStore.open(new KvFile(config.kvFile()));
         AdminKey key = config.access().readKey();
@@ -138,6 +142,7 @@ public final class Nameserver implements AutoCloseable {
      */
     public int start() {
         int port = server.start();
+        externalPort.ifPresent(external -> server.listenExternallyOn(external, ResponseTranslator.NONE));
         if (http != null) {
             http.start();
         }

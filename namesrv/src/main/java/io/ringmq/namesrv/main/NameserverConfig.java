@@ -26,7 +26,8 @@ public record NameserverConfig(
         TlsSettings tls,
         AccessSettings access,
         OptionalInt httpPort,
-        OptionalInt healthPort) {
+        OptionalInt healthPort,
+        OptionalInt externalPort) {
     private static final SettingKey<Integer> LISTEN_PORT = SettingKey.plain(
             "listenPort",
             "9876",
@@ -37,6 +38,12 @@ public record NameserverConfig(
             "httpPort", "none", "a port, or none", "Serves metrics and health.", NameserverConfig::portOrNone);
     private static final SettingKey<OptionalInt> HEALTH_PORT = SettingKey.plain(
             "healthPort", "none", "a port, or none", "Serves health without TLS.", NameserverConfig::portOrNone);
+    private static final SettingKey<OptionalInt> EXTERNAL_PORT = SettingKey.plain(
+            "externalPort",
+            "none",
+            "a port, or none",
+            "Gives clients the external addresses of the nodes.",
+            NameserverConfig::portOrNone);
     private static final SettingKey<Path> DATA_DIR = new SettingKey<>(
             "dataDir",
             "namesrv-data",
@@ -44,7 +51,7 @@ public record NameserverConfig(
             "Holds the key-value settings and the audit log.",
             SettingValues::path);
     private static final List<SettingKey<?>> KEYS = Stream.concat(
-                    Stream.of(LISTEN_PORT, HTTP_PORT, HEALTH_PORT, DATA_DIR), ServerKeys.ALL.stream())
+                    Stream.of(LISTEN_PORT, HTTP_PORT, HEALTH_PORT, EXTERNAL_PORT, DATA_DIR), ServerKeys.ALL.stream())
             .toList();
     private static final List<RocketMqKey> ROCKETMQ_KEYS = List.of(
             RocketMqKey.other("kvConfigPath", "dataDir, the directory of the key-value settings"),
@@ -68,6 +75,11 @@ public record NameserverConfig(
             throw new IllegalArgumentException("healthPort must be 1 to " + MAX_PORT
                     + " and neither listenPort nor httpPort but is " + healthPort.getAsInt());
         }
+        List<Integer> taken = List.of(listenPort, httpPort.orElse(0), healthPort.orElse(0));
+        if (externalPort.stream().anyMatch(port -> port < 1 || port > MAX_PORT || taken.contains(port))) {
+            throw new IllegalArgumentException("externalPort must be 1 to " + MAX_PORT
+                    + " and none of listenPort, httpPort and healthPort but is " + externalPort.getAsInt());
+        }
         if (bindAddress.isBlank()) {
             throw new IllegalArgumentException("bindAddress is empty; give an address of this host");
         }
@@ -75,7 +87,15 @@ public record NameserverConfig(
 
     /** Creates the settings of a nameserver without HTTP. */
     public NameserverConfig(int listenPort, String bindAddress, Path dataDir, TlsSettings tls, AccessSettings access) {
-        this(listenPort, bindAddress, dataDir, tls, access, OptionalInt.empty(), OptionalInt.empty());
+        this(
+                listenPort,
+                bindAddress,
+                dataDir,
+                tls,
+                access,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                OptionalInt.empty());
     }
 
     /** Creates the settings of a nameserver without HTTP, TLS and access control. */
@@ -105,7 +125,8 @@ public record NameserverConfig(
                     ServerKeys.tls(values),
                     ServerKeys.access(values),
                     values.get(HTTP_PORT),
-                    values.get(HEALTH_PORT));
+                    values.get(HEALTH_PORT),
+                    values.get(EXTERNAL_PORT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(values.withOrigins(String.valueOf(e.getMessage())), e);
         }
@@ -136,6 +157,10 @@ public record NameserverConfig(
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("must be a number but is '" + text + "'", e);
         }
+    }
+
+    public NameserverConfig withExternalPort(OptionalInt port) {
+        return new NameserverConfig(listenPort, bindAddress, dataDir, tls, access, httpPort, healthPort, port);
     }
 
     /** Returns the file of the key-value settings. */

@@ -93,7 +93,8 @@ public final class NameserverMain implements Callable<Integer> {
                 given.tls(),
                 given.access(),
                 httpPort == null ? given.httpPort() : OptionalInt.of(httpPort),
-                given.healthPort());
+                given.healthPort(),
+                given.externalPort());
     }
 
     private static int run(NameserverConfig config) throws InterruptedException {

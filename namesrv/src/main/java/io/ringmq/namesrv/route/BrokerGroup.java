@@ -50,6 +50,10 @@ record BrokerGroup(
         return new BrokerGroup(brokerName, cluster, members, changed, lastChangeMs);
     }
 
+    BrokerGroup fromOutside() {
+        return new BrokerGroup(brokerName, cluster, members.fromOutside(), topics, lastChangeMs);
+    }
+
     boolean isEmpty() {
         return members.isEmpty();
     }

@@ -133,6 +133,15 @@ record BrokerGroupMembers(
         return keep ? alive : new BrokerGroupMembers(alive.byAddress, null, highestTerm);
     }
 
+    /** Returns the members under their external addresses. */
+    BrokerGroupMembers fromOutside() {
+        SortedMap<String, RegisteredBroker> shown = new TreeMap<>();
+        byAddress.values().stream()
+                .map(RegisteredBroker::fromOutside)
+                .forEach(replica -> shown.put(replica.broker().address(), replica));
+        return new BrokerGroupMembers(shown, leader == null ? null : leader.fromOutside(), highestTerm);
+    }
+
     /** Returns the addresses by broker id as clients should see them. Each address appears only once. */
     SortedMap<Long, String> addressById() {
         SortedMap<Long, String> addresses = new TreeMap<>();

@@ -16,6 +16,7 @@ public final class LiveRoutes {
     private final LongSupplier nowMs;
     private final RefusedRegistrations refusals;
     private volatile RouteTable table;
+    private volatile ExternalView externalView = new ExternalView(RouteTable.EMPTY, RouteTable.EMPTY);
 
     /** Starts with an empty table of the size that suits a nameserver that shares its process. */
     public LiveRoutes(LongSupplier nowMs) {
@@ -43,6 +44,19 @@ public final class LiveRoutes {
     public RouteTable current() {
         return table;
     }
+
+    /** Returns the current table with the brokers' external addresses. It is computed once for each table. */
+    public RouteTable external() {
+        RouteTable now = table;
+        ExternalView view = externalView;
+        if (!view.source.equals(now)) {
+            view = new ExternalView(now, now.fromOutside());
+            externalView = view;
+        }
+        return view.shown;
+    }
+
+    private record ExternalView(RouteTable source, RouteTable shown) {}
 
     /** Applies a registration. */
     public synchronized RegistrationResult register(BrokerRegistration registration) {

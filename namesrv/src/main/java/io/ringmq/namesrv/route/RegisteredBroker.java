@@ -73,12 +73,27 @@ record RegisteredBroker(
                                 + broker.address().length()
                                 + broker.haAddress().length()
                                 + broker.ringAddress().length()
+                                + broker.external().address().length()
+                                + broker.external().ringAddress().length()
                                 + 2L * node.length());
     }
 
     RegisteredBroker withHeartbeat(String overConnectionId, long nowMs) {
         return new RegisteredBroker(
                 broker, version, overConnectionId, nowMs, mayBeStandby, lendsLastQueue, node, duplicateNode, foreign);
+    }
+
+    RegisteredBroker fromOutside() {
+        return new RegisteredBroker(
+                broker.fromOutside(),
+                version,
+                connectionId,
+                lastSeenMs,
+                mayBeStandby,
+                lendsLastQueue,
+                node,
+                duplicateNode,
+                foreign);
     }
 
     boolean isExpired(long nowMs) {

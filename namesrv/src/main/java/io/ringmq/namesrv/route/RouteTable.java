@@ -189,6 +189,25 @@ public final class RouteTable {
         });
     }
 
+    /** Returns the table that clients of the external port read, in which brokers have their external addresses. */
+    RouteTable fromOutside() {
+        return changeAll(BrokerGroup::fromOutside);
+    }
+
+    /** Returns the address of another live replica, of any ring, that has this broker's external address. */
+    public Optional<String> sharingExternalAddress(BrokerIdentity broker) {
+        String external = broker.external().address();
+        return external.isEmpty()
+                ? Optional.empty()
+                : groups.values().stream()
+                        .flatMap(group -> group.members().byAddress().values().stream())
+                        .map(RegisteredBroker::broker)
+                        .filter(other -> other.external().address().equals(external))
+                        .map(BrokerIdentity::address)
+                        .filter(address -> !address.equals(broker.address()))
+                        .findFirst();
+    }
+
     /**
      * Returns the broker groups that serve a topic, with all their queues, sorted by broker name. The list is empty if
      * there are none.

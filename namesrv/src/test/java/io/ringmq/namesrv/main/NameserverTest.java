@@ -29,8 +29,12 @@ import io.ringmq.remoting.transport.EventLoops;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RemotingClient;
 import io.ringmq.server.registration.RegistrationFields;
+import io.ringmq.server.registration.RegistrationFields.ExternalAddresses;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -153,6 +157,29 @@ class NameserverTest {
         assertEquals(stock, route("T"), "while the address is being changed");
         registerBehind("new:1", brokerB, "b:1", 1);
         assertEquals(Map.of(0L, "new:1"), route("T").brokerDatas().get(0).brokerAddrs());
+    }
+
+    @Test
+    void theExternalPortOfASettingsFileGivesExternalAddresses() throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        nameserver.close();
+        String settings = "listenPort=0\nbindAddress=127.0.0.1\ndataDir=.\nexternalPort=" + port;
+        nameserver = new Nameserver(
+                NameserverConfig.load(Files.writeString(directory.resolve("namesrv.properties"), settings)), () -> 0);
+        address = "127.0.0.1:" + nameserver.start();
+        byte[] body = body(5, "T").encode();
+        Command request = Command.request(RequestCode.REGISTER_BROKER, header("a:1", 0, false, crc(body)));
+        send(brokerA, new ExternalAddresses("x:2", "").into(request).withBody(body));
+        register(brokerB, "b:1", 1, 5);
+
+        assertEquals(
+                Map.of(0L, "a:1", 1L, "b:1"), route("T").brokerDatas().get(0).brokerAddrs());
+        address = "127.0.0.1:" + port;
+        assertEquals(
+                Map.of(0L, "x:2", 1L, "b:1"), route("T").brokerDatas().get(0).brokerAddrs());
     }
 
     private Command registerBehind(String ringAddress, RemotingClient broker, String brokerAddress, long id) {

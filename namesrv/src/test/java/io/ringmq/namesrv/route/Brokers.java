@@ -1,5 +1,6 @@
 package io.ringmq.namesrv.route;
 
+import io.ringmq.server.registration.RegistrationFields.ExternalAddresses;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,6 +27,12 @@ final class Brokers {
     static BrokerRegistration apacheBroker(String address, long brokerId, String... topics) {
         BrokerIdentity broker = new BrokerIdentity(CLUSTER, RING, brokerId, address, "ha-" + address, 0);
         return new BrokerRegistration(broker, new TopicVersion(0, 1, 1), queues(topics), address, false, false);
+    }
+
+    /** Returns a registration of the topic t in term 1, with a ring address and external addresses. */
+    static BrokerRegistration twoSided(String address, long brokerId, String ringAddress, ExternalAddresses external) {
+        BrokerIdentity broker = new BrokerIdentity(CLUSTER, RING, brokerId, address, address, 0, ringAddress, external);
+        return new BrokerRegistration(broker, new TopicVersion(1, 1, 1), queues("t"), address, true, true);
     }
 
     /** Returns the same registration without the offer to be the standby. */
