@@ -20,6 +20,7 @@
     <module>server</module>
     <module>store</module>
     <module>raft</module>
+    <module>backup</module>
     <module>broker/ring</module>
     <module>broker/grpc</module>
     <module>broker</module>
@@ -27,6 +28,7 @@
     <module>client</module>
     <module>client/examples</module>
     <module>client/cli</module>
+    <module>backup/cli</module>
     <module>client/shaded</module>
     <module>raft/admin</module>
     <module>broker/console</module>
@@ -73,6 +75,7 @@
     <jraft.version>1.4.1</jraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <protobuf.version>3.25.9</protobuf.version>
+    <aws.version>2.59.7</aws.version>
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.7.2-android</guava.version>
     <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
@@ -135,6 +138,9 @@
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-ring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-ring</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-grpc</artifactId><version>${project.version}</version></dependency>
@@ -162,6 +168,22 @@
           <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- Apache's client 5 is the only HTTP client of the AWS SDK here (docs/adr/0051). -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -1,0 +1,200 @@
+package io.ringmq.backup.restore;
+
+import io.ringmq.backup.format.BackupException;
+import io.ringmq.backup.format.LogObject;
+import io.ringmq.backup.format.RestorePoints.Plan;
+import io.ringmq.backup.format.SnapshotObject;
+import io.ringmq.backup.restore.BackupReader.VerifiedFrame;
+import io.ringmq.raft.snapshot.InstallDirectory;
+import io.ringmq.raft.snapshot.Manifest;
+import io.ringmq.raft.snapshot.SnapshotException;
+import io.ringmq.store.commitlog.ChainPoint;
+import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.commitlog.CommitLogOptions;
+import io.ringmq.store.commitlog.CorruptLogException;
+import io.ringmq.store.commitlog.FlushMode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Downloads a snapshot and the log up to a restore point. It keeps what an earlier download from the same backup has
+ * left, even if that had another point. Not thread-safe.
+ */
+public final class Download {
+    private static final long FORCE_EVERY_BYTES = 64 << 20;
+
+    private final BackupReader reader;
+
+    public Download(BackupReader reader) {
+        this.reader = reader;
+    }
+
+    /** Returns about the number of bytes that a plan downloads, and needs on disk. */
+    public static long sizeBytes(Plan plan) {
+        return plan.snapshot().manifest().stateBytes() + BackupReader.sizeBytes(plan.log());
+    }
+
+    /**
+     * Fills a directory by the first plan whose snapshot is intact, and returns that plan. The caller commits the directory.
+     *
+     * @param plans at least one plan
+     * @param warnings is told of each damaged snapshot
+     * @throws BackupException if the log or all snapshots are damaged
+     */
+    public Plan into(InstallDirectory directory, List<Plan> plans, Consumer<String> warnings) throws IOException {
+        for (Plan plan : plans) {
+            try {
+                copyState(plan.snapshot(), directory);
+            } catch (DamagedObjectException e) {
+                warnings.accept(e.getMessage() + "; trying an older snapshot");
+                continue;
+            }
+            try (CommitLog log = openLog(directory)) {
+                copyLog(plan, log);
+            }
+            return plan;
+        }
+        throw new BackupException("no snapshot in " + reader.points().backup().directory()
+                + " before this restore point is intact; 'ringmq backup verify' shows the points that are");
+    }
+
+    private void copyState(SnapshotObject snapshot, InstallDirectory directory) throws IOException {
+        directory.begin(snapshot.manifest());
+        for (int file = 0; file < snapshot.files().size(); file++) {
+            boolean resumed = directory.copiedBytes(snapshot.manifest().files().get(file)) > 0;
+            // A power failure may have damaged the part that was here.
+            if (!copyFile(snapshot, file, directory) && !(resumed && copyFile(snapshot, file, directory))) {
+                throw new DamagedObjectException(
+                        snapshot.files().get(file).name(reader.points().backup()), "is damaged", null);
+            }
+        }
+    }
+
+    /** Returns whether the file is intact. If not, it has been deleted. */
+    private boolean copyFile(SnapshotObject snapshot, int number, InstallDirectory directory) throws IOException {
+        Manifest.StateFile file = snapshot.manifest().files().get(number);
+        long copied = directory.copiedBytes(file);
+        reader.skipped(copied);
+        directory.append(file, ByteBuffer.allocate(0));
+        reader.readFile(snapshot, number, copied, part -> directory.append(file, part));
+        try {
+            directory.finish(file);
+            return true;
+        } catch (SnapshotException e) {
+            return false;
+        }
+    }
+
+    /** Returns the options of a log that is being downloaded. What a power failure loses is downloaded again. */
+    public static CommitLogOptions logOptions(long segmentBytes) {
+        return CommitLogOptions.defaults().withSegmentBytes(segmentBytes).withFlushMode(FlushMode.ASYNC);
+    }
+
+    private CommitLog openLog(InstallDirectory directory) throws IOException {
+        CommitLogOptions options = logOptions(reader.segmentBytes());
+        try {
+            return CommitLog.open(directory.logDisk(), options, Runnable::run);
+        } catch (CorruptLogException e) {
+            directory.discardLog();
+            return CommitLog.open(directory.logDisk(), options, Runnable::run);
+        }
+    }
+
+    /**
+     * Makes a log durably reach from the start that a plan's snapshot needs to the plan's point.
+     *
+     * @param log empty, or the result of an earlier call for the same backup
+     * @throws BackupException if an object is damaged or missing
+     */
+    public void copyLog(Plan plan, CommitLog log) throws IOException {
+        ChainPoint snapshot = plan.snapshot().manifest().point();
+        long startOffset = plan.snapshot().logStartOffset();
+        LogWriter writer = new LogWriter(plan, log);
+        if (writer.started) {
+            log.truncateSuffix(plan.point().lastIndex());
+        }
+        List<LogObject> missing = plan.log().stream()
+                .filter(object -> !writer.started
+                        || Math.min(object.lastIndex(), plan.point().lastIndex()) > log.lastIndex())
+                .toList();
+        reader.skipped(BackupReader.sizeBytes(plan.log()) - BackupReader.sizeBytes(missing));
+        append(missing, writer);
+        if (!writer.started) {
+            log.reset(new ChainPoint(snapshot.index(), snapshot.term(), snapshot.headerCrc(), startOffset));
+        }
+        log.force();
+        if (!has(log, snapshot) || !has(log, plan.point().end())) {
+            throw new BackupException("the log in " + reader.points().backup().directory() + " does not match "
+                    + plan.snapshot().name(reader.points().backup()) + "; they belong to different histories");
+        }
+    }
+
+    private void append(List<LogObject> objects, LogWriter writer) throws IOException {
+        try (BackupReader.LogObjects source = reader.open(objects)) {
+            for (int i = 0; i < objects.size(); i++) {
+                LogObject object = objects.get(i);
+                try {
+                    source.read(i, frames -> writer.append(object, frames));
+                } catch (DamagedObjectException e) {
+                    throw new BackupException(
+                            e.getMessage() + Remedies.forLost(reader.points(), object.afterIndex(), object.lastIndex()),
+                            e);
+                }
+            }
+        }
+    }
+
+    private static boolean has(CommitLog log, ChainPoint point) {
+        ChainPoint found = log.pointAfter(point.index());
+        return found != null && isSameEntry(found, point);
+    }
+
+    /** Compares two positions without their offsets, which differ if a filler follows the entry. */
+    static boolean isSameEntry(ChainPoint one, ChainPoint other) {
+        return one.index() == other.index() && one.term() == other.term() && one.headerCrc() == other.headerCrc();
+    }
+
+    /** Appends the frames that the log lacks. */
+    private final class LogWriter {
+        private final CommitLog log;
+        private final long startOffset;
+        private final long lastIndex;
+
+        /** Whether the log begins at or before {@code startOffset}, and reaches beyond it. */
+        private boolean started;
+
+        LogWriter(Plan plan, CommitLog log) {
+            this.log = log;
+            this.startOffset = plan.snapshot().logStartOffset();
+            this.lastIndex = plan.point().lastIndex();
+            this.started = log.startOffset() <= startOffset && log.endOffset() > startOffset;
+        }
+
+        void append(LogObject object, List<VerifiedFrame> frames) throws DamagedObjectException {
+            List<VerifiedFrame> needed = frames.stream()
+                    .filter(frame -> frame.entry().index() <= lastIndex)
+                    .filter(frame -> frame.link().previous().endOffset() >= (started ? log.endOffset() : startOffset))
+                    .toList();
+            if (needed.isEmpty()) {
+                return;
+            }
+            ChainPoint previous = needed.get(0).link().previous();
+            if (!started) {
+                log.reset(new ChainPoint(previous.index(), previous.term(), previous.headerCrc(), startOffset));
+                started = true;
+            }
+            if (!isSameEntry(previous, Objects.requireNonNull(log.pointAfter(log.lastIndex())))) {
+                throw new DamagedObjectException(
+                        object.name(reader.points().backup()), "does not continue entry " + log.lastIndex(), null);
+            }
+            long before = log.endOffset();
+            log.append(needed.stream().map(VerifiedFrame::entry).toList());
+            if (log.endOffset() / FORCE_EVERY_BYTES != before / FORCE_EVERY_BYTES) {
+                log.force();
+            }
+        }
+    }
+}

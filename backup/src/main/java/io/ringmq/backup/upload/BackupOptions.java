@@ -1,0 +1,40 @@
+package io.ringmq.backup.upload;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The options of a ring's backup.
+ *
+ * @param intervalMs the time between two restore points
+ * @param windowMs how far back restore points are kept
+ * @param settings the node's settings that a restored node needs
+ */
+public record BackupOptions(long intervalMs, long windowMs, Map<String, String> settings) {
+    private static final int SNAPSHOTS_PER_WINDOW = 12;
+
+    /** Returns the minimum time between two snapshots. It bounds their number, and the log that a restore applies. */
+    long snapshotIntervalMs() {
+        return windowMs / SNAPSHOTS_PER_WINDOW;
+    }
+
+    /** Returns the time between two complete listings, after which the leader also sweeps. */
+    long surveyIntervalMs() {
+        return Math.min(TimeUnit.HOURS.toMillis(1), snapshotIntervalMs());
+    }
+
+    /** Returns the time between two listings of a follower, and before a failed snapshot or sweep is tried again. */
+    long pollIntervalMs() {
+        return 6 * intervalMs;
+    }
+
+    /** Returns the time between two objects of an idle ring. */
+    long idleIntervalMs() {
+        return 12 * intervalMs;
+    }
+
+    /** Returns the time without a new object after which a follower reports a problem. */
+    long silenceMs() {
+        return Math.max(TimeUnit.MINUTES.toMillis(5), 2 * idleIntervalMs());
+    }
+}

@@ -1,0 +1,179 @@
+package io.ringmq.backup.upload;
+
+import io.ringmq.backup.format.BackupId;
+import io.ringmq.backup.format.Gap;
+import io.ringmq.backup.format.LogObject;
+import io.ringmq.backup.format.SnapshotObject;
+import io.ringmq.backup.format.SnapshotObject.FileObject;
+import io.ringmq.backup.format.StoredSnapshots;
+import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.store.commitlog.ChainPoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes what no restore point within the window needs, and merges the small log objects before the window. It tells
+ * time only by the store's clock, so a node with a wrong clock deletes nothing early.
+ *
+ * <p>The <em>base</em> is the newest restorable snapshot from before the window. Descriptions are deleted before the
+ * objects that they need, so a sweep can be interrupted at any time.
+ */
+final class Sweep {
+    /** Objects below this size are merged. A quiet ring would otherwise collect millions within one segment. */
+    private static final int SMALL_BYTES = 256 << 10;
+
+    static final int MIN_MERGED = 100;
+    private static final int MAX_MERGED = 1000;
+
+    private final Destination destination;
+    private final ObjectStore store;
+    private final BackupId id;
+    private final LogListing listing;
+    private final long windowStartMs;
+    private final List<LogObject> small = new ArrayList<>();
+
+    /** The end of the object before the small ones, or null. */
+    private @Nullable ChainPoint beforeSmall;
+
+    Sweep(Destination destination, LogListing listing) {
+        this.destination = destination;
+        this.store = destination.store();
+        this.id = destination.id();
+        this.listing = listing;
+        windowStartMs = listing.newestModifiedMs() - destination.options().windowMs();
+    }
+
+    /** Sweeps, and returns the complete snapshots that stay. */
+    List<SnapshotObject> run(StoredSnapshots snapshots) throws IOException {
+        List<ObjectStore.Entry> entries = SnapshotObject.list(store, id);
+        SnapshotObject base = base(snapshots, entries);
+        String firstKept = base == null ? "" : base.name(id);
+        for (ObjectStore.Entry entry : entries) {
+            if (entry.name().compareTo(firstKept) < 0) {
+                delete(entry.name());
+            }
+        }
+        List<SnapshotObject> kept = snapshots.complete().stream()
+                .filter(snapshot -> snapshot.name(id).compareTo(firstKept) >= 0)
+                .toList();
+        // A description that cannot be read may be of a later release, and may need any file.
+        if (!kept.isEmpty() && snapshots.unusable().tailMap(firstKept).isEmpty()) {
+            deleteFiles(kept);
+        }
+        if (base != null) {
+            sweepLog(
+                    base.index(),
+                    kept.stream()
+                            .mapToLong(SnapshotObject::logStartOffset)
+                            .min()
+                            .orElseThrow());
+            deleteGaps(base.index());
+        }
+        return kept;
+    }
+
+    private @Nullable SnapshotObject base(StoredSnapshots snapshots, List<ObjectStore.Entry> entries) {
+        Set<String> old = entries.stream()
+                .filter(entry -> entry.modifiedMs() <= windowStartMs)
+                .map(ObjectStore.Entry::name)
+                .collect(Collectors.toSet());
+        return snapshots.complete().stream()
+                .filter(snapshot -> old.contains(snapshot.name(id)))
+                .filter(snapshot -> listing.ranges().stream().anyMatch(range -> range.supports(snapshot)))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    /** Deletes unused files, except for those of snapshots that are still being uploaded. */
+    private void deleteFiles(List<SnapshotObject> kept) throws IOException {
+        Set<FileObject> used =
+                kept.stream().flatMap(snapshot -> snapshot.files().stream()).collect(Collectors.toSet());
+        long newestIndex = kept.get(kept.size() - 1).index();
+        forEach(id.fileDirectory(), entry -> {
+            FileObject file = FileObject.parse(id, entry.name());
+            if (file != null && file.index() < newestIndex && !used.contains(file)) {
+                delete(entry.name());
+            }
+            return true;
+        });
+    }
+
+    private void sweepLog(long baseIndex, long logStartOffset) throws IOException {
+        forEach(id.logDirectory(), entry -> {
+            LogObject object = LogObject.parse(id, entry.name());
+            if (object == null) {
+                return true;
+            }
+            if (object.end().endOffset() <= logStartOffset
+                    || (object.isEmpty() && entry.modifiedMs() < windowStartMs)) {
+                delete(entry.name());
+            } else if (object.lastIndex() < baseIndex && !object.isEmpty()) {
+                collect(object, entry.sizeBytes());
+            }
+            return object.lastIndex() <= baseIndex || entry.modifiedMs() < windowStartMs;
+        });
+        merge();
+    }
+
+    private void collect(LogObject object, long sizeBytes) throws IOException {
+        if (beforeSmall != null
+                && sizeBytes < SMALL_BYTES
+                && object.afterIndex() >= beforeSmall.index()
+                && small.size() < MAX_MERGED) {
+            small.add(object);
+        } else {
+            merge();
+            beforeSmall = object.end();
+        }
+    }
+
+    /** Uploads the entries of the small objects again from the local log, and then deletes these objects. */
+    private void merge() throws IOException {
+        if (beforeSmall != null
+                && small.size() >= MIN_MERGED
+                && beforeSmall.index() >= destination.source().log().start().index()) {
+            List<LogObject> merged =
+                    destination.upload(beforeSmall, small.get(small.size() - 1).lastIndex());
+            for (LogObject object : small) {
+                if (!merged.contains(object)) {
+                    delete(object.name(id));
+                }
+            }
+        }
+        small.clear();
+    }
+
+    private void deleteGaps(long baseIndex) throws IOException {
+        for (Gap gap : Gap.list(store, id)) {
+            if (gap.lastIndex() < baseIndex) {
+                delete(gap.name(id));
+            }
+        }
+    }
+
+    private void delete(String name) throws IOException {
+        destination.requireLeader();
+        store.delete(name);
+    }
+
+    private interface Visitor {
+        /** Returns whether to continue. */
+        boolean visit(ObjectStore.Entry entry) throws IOException;
+    }
+
+    private void forEach(String directory, Visitor visitor) throws IOException {
+        List<ObjectStore.Entry> page = store.list(directory, "", ObjectStore.MAX_PAGE);
+        while (!page.isEmpty()) {
+            for (ObjectStore.Entry entry : page) {
+                if (!visitor.visit(entry)) {
+                    return;
+                }
+            }
+            page = store.list(directory, page.get(page.size() - 1).name(), ObjectStore.MAX_PAGE);
+        }
+    }
+}
