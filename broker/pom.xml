@@ -34,7 +34,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
-          <systemPropertyVariables><ringmq.fork>${surefire.forkNumber}</ringmq.fork></systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-http</artifactId></dependency>
@@ -22,6 +23,7 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-namesrv</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Filters are compared with Apache RocketMQ's implementation, which needs Guava. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-filter</artifactId><version>5.5.0</version><scope>test</scope>

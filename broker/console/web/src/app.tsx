@@ -1,4 +1,5 @@
 import {
+  Funnel,
   Gauge,
   GitCommitHorizontal,
   KeyRound,
@@ -33,6 +34,7 @@ import { Brand, Login } from "./pages/login";
 import { MessagePage } from "./pages/message";
 import { MessagesPage } from "./pages/messages";
 import { OverviewPage } from "./pages/overview";
+import { QuotasPage } from "./pages/quotas";
 import { RingsPage } from "./pages/rings";
 import { SettingsPage } from "./pages/settings";
 import { TablePage, TablesPage } from "./pages/tables";
@@ -68,6 +70,7 @@ const SECTIONS: Section[] = [
     Details: TransactionPage,
   },
   { path: "users", title: "Users", Icon: KeyRound, Index: UsersPage, Details: UsersPage },
+  { path: "quotas", title: "Quotas", Icon: Funnel, Index: QuotasPage },
   { path: "settings", title: "Settings", Icon: SlidersHorizontal, Index: SettingsPage },
 ];
 

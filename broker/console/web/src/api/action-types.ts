@@ -74,3 +74,24 @@ export interface UserDetails {
   user: User;
   policies: Policy[];
 }
+
+export interface QuotaUsage {
+  limit?: number | null;
+  used: number;
+}
+
+export interface Quota {
+  kind: "user" | "topic" | "group";
+  name: string;
+  messagesIn: QuotaUsage;
+  bytesIn: QuotaUsage;
+  messagesOut: QuotaUsage;
+  bytesOut: QuotaUsage;
+  delayed: number;
+  refused: number;
+}
+
+export interface RingQuota {
+  ring: string;
+  quota: Quota;
+}

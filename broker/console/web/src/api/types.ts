@@ -73,6 +73,7 @@ export type Ring = {
   featureLevel: number | null;
   slowestVoter: string | null;
   quorumP99Micros: number | null;
+  backup: { ageMs: number | null; pendingBytes: number; gaps: number } | null;
   replicas: Replica[];
   elections: Election[];
 };

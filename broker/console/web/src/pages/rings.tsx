@@ -253,6 +253,7 @@ function RingCard({ ring, now, open }: { ring: Ring; now: number; open: OpenDial
             slowestVoter ??
               t(ring.replicas.every((replica) => replica.lagEntries !== null) && leader ? "none is behind" : "unknown"),
           ],
+          [t("Age of the last restore point"), leader && !ring.backup ? t("no backup") : duration(ring.backup?.ageMs)],
         ]}
       />
       <Elections ring={ring} now={now} />

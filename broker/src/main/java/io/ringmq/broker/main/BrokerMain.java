@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -164,6 +165,12 @@ public final class BrokerMain implements Callable<Integer> {
     static void checkEnvironment(BrokerConfig config) throws IOException {
         LIMITS.requireFileSize(config.storage().segmentBytes());
         LIMITS.warnings().forEach(log()::warn);
+        NodeSettings node = config.node();
+        Optional<Path> volume = node.bootstrap().rejoinVolume();
+        if (volume.isPresent()) {
+            new RejoinVolume(volume.get())
+                    .check(node.dataDir(), new BrokerConfig.Owner(node.clusterName(), node.nodeId()));
+        }
         DataDirectoryCheck.check(
                 config.node().dataDir(),
                 config.node().rings().stream().map(RingEndpoint::groupName).toList());
@@ -172,6 +179,7 @@ public final class BrokerMain implements Callable<Integer> {
     /** Validates the settings. It neither locks the directory nor binds a port, so the node may be running. */
     private static int check(BrokerConfig config) throws IOException {
         NodeSettings node = config.node();
+        DataDirectory.requireNoRestoreInProgress(node.dataDir());
         if (NodeIdentity.owner(node.dataDir()).isPresent()) {
             var unused = NodeIdentity.claim(
                     node.dataDir(), new NodeIdentity(node.clusterName(), node.nodeId(), UUID.randomUUID()));
@@ -188,6 +196,11 @@ public final class BrokerMain implements Callable<Integer> {
                         + " instead, once all its nodes have that ringAddress");
             }
         }
+        config.network()
+                .external()
+                .byRing(node.rings())
+                .forEach(
+                        (ring, address) -> System.out.println("external clients are told " + address + " for " + ring));
         return CommandLine.ExitCode.OK;
     }
 

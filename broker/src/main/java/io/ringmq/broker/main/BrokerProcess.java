@@ -9,6 +9,7 @@ import io.ringmq.broker.config.ClusterMember;
 import io.ringmq.broker.config.MonitoringSettings;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.metrics.NodeMonitor;
+import io.ringmq.broker.retention.RetainedLog;
 import io.ringmq.broker.retention.Retention;
 import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.scrub.Scrubber;
@@ -25,6 +26,8 @@ import io.ringmq.raft.RaftHost;
 import io.ringmq.raft.RaftHostOptions;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.RaftStatus;
+import io.ringmq.raft.rpc.Introduction.Lifecycle;
+import io.ringmq.raft.rpc.Introduction.Stop;
 import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.tls.RaftTls;
 import io.ringmq.remoting.Release;
@@ -54,6 +57,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +86,9 @@ public final class BrokerProcess implements AutoCloseable {
     private final ServedRings served = new ServedRings();
     /** Redirects the clients of the gRPC port to other nodes, if there is such a port. */
     private volatile Runnable drainGrpc = () -> {};
+
+    private volatile StopWait.Blockers stopBlockers = first -> List.of();
+    private volatile Stop stop = Stop.NONE;
 
     private BrokerProcess(BrokerConfig config, Consumer<Throwable> onFailure, @Nullable Runnable restart) {
         this.config = config;
@@ -128,11 +135,7 @@ public final class BrokerProcess implements AutoCloseable {
         RaftTls raftTls = new RaftPortTls(config.network(), config.node()).of(certificates);
         HttpServer http = NodeHttp.create(config, tls, resources);
         openNameserver(data, certificates);
-        DiskSpace space = new DiskSpace(
-                data::usage,
-                config.storage().minFreeDiskBytes(),
-                config.storage().retention().ratios().warningPercent());
-        space.check();
+        DiskSpace space = diskSpace(data);
         Maintenance maintenance = data.maintenance(Clock.systemUTC());
         ScheduledTimer timer = resources.add(new ScheduledTimer("broker-timer"));
         DutyPool executor = resources.add(new DutyPool("upkeep", 1));
@@ -153,6 +156,7 @@ public final class BrokerProcess implements AutoCloseable {
                 NodeSecurity.warning(config),
                 certificates);
         AdminAccess admin = admin(data, node);
+        NodeBackup backup = resources.add(new NodeBackup(config, admin == null ? null : admin.key()));
         NodeAccess access = access(admin);
         EventLoops loops =
                 resources.add(new EventLoops("client-io", config.network().ioThreads(), memory.limits()));
@@ -160,7 +164,7 @@ public final class BrokerProcess implements AutoCloseable {
         NodeMonitor monitor = new NodeMonitor(config, node, access, space, Clock.systemUTC(), certificates);
         RaftHost host = startRaft(data, space, raftTls, admin, monitor);
         NodeHttp.start(config, http, monitor, resources);
-        Services services = new Services(timer, monitor, remoting, space, maintenance, admin, tls, served);
+        Services services = new Services(timer, monitor, remoting, space, maintenance, admin, tls, served, backup);
         openRings(new RingHosting(config, data, host, loops, services));
         if (http != null) {
             serve(http, resources.add(NodeConsole.open(config, toMembers(remoting), admin, access)), timer);
@@ -168,12 +172,23 @@ public final class BrokerProcess implements AutoCloseable {
         if (config.network().grpcPort().isPresent()) {
             drainGrpc = NodeGrpc.open(config, services, loops, resources);
         }
+        stopBlockers = host::stopBlockers;
         startRetention(data, timer, executor);
         startScrubbing(scrubber);
         watch(timer, space);
         if (certificates != null) {
             reload(timer, executor, certificates);
         }
+    }
+
+    private DiskSpace diskSpace(DataDirectory data) {
+        DiskSpace space = new DiskSpace(
+                data::usage,
+                config.storage().minFreeDiskBytes(),
+                config.storage().retention().ratios().warningPercent(),
+                () -> rings.stream().flatMap(RingSlot::retained).anyMatch(RetainedLog::waitsForBackup));
+        space.check();
+        return space;
     }
 
     private void openRings(RingHosting hosting) throws IOException {
@@ -223,6 +238,7 @@ public final class BrokerProcess implements AutoCloseable {
         List<String> rings =
                 config.node().rings().stream().map(RingEndpoint::groupName).toList();
         data.expectRings(rings);
+        DroppedRings.check(config.node(), rings);
         data.checkForRestore(rings);
         memory.log();
         return data;
@@ -234,16 +250,22 @@ public final class BrokerProcess implements AutoCloseable {
                 config.raft().compressBetweenZones() ? config.monitoring().zone() : "");
         monitor.watchReplication(compression);
         NodeIntroduction introduction = new NodeIntroduction(
-                config, NodeIntroduction.capacity(config, space), admin == null ? null : admin.key());
+                config, NodeIntroduction.capacity(config, space), admin == null ? null : admin.key(), this::lifecycle);
         ClusterMember self = config.node().self();
         return resources.add(RaftHost.start(RaftHostOptions.of(
                         new RaftPeer(self.host(), self.port()), config.network().bindAddress())
                 .withGuards(LeadershipGuards.defaults()
                         .withIneligibility(space::refusalReason)
                         .withIntroduction(introduction, reason -> onSettingsConflict(data, reason))
-                        .withBootId(BootId.read()))
+                        .withBootId(BootId.read())
+                        .withRejoining(config.node().bootstrap().rejoinVolume().isPresent()))
                 .withCompression(compression)
                 .withTls(raftTls)));
+    }
+
+    private Lifecycle lifecycle() {
+        return new Lifecycle(
+                stop, rings.stream().flatMap(RingSlot::retiredGroup).collect(Collectors.toSet()));
     }
 
     /** Fails the node because a ring, whose log is empty here, has members with different binding settings. */
@@ -311,11 +333,12 @@ public final class BrokerProcess implements AutoCloseable {
         }
         Nameserver nameserver = resources.add(new Nameserver(
                 new NameserverConfig(
-                        port,
-                        config.network().bindAddress(),
-                        data.nameserver(),
-                        config.network().tls(),
-                        config.security().access()),
+                                port,
+                                config.network().bindAddress(),
+                                data.nameserver(),
+                                config.network().tls(),
+                                config.security().access())
+                        .withExternalPort(config.network().external().portFor(port)),
                 routes,
                 certificates,
                 memory.limits(),
@@ -393,7 +416,8 @@ public final class BrokerProcess implements AutoCloseable {
             Maintenance maintenance,
             @Nullable AdminAccess admin,
             @Nullable ServerTls tls,
-            ServedRings served) {}
+            ServedRings served,
+            NodeBackup backup) {}
 
     /** The node-level state that operators inspect and change. */
     private record LocalAdminNode(
@@ -453,8 +477,17 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /** Transfers leaderships and continues to serve until clients have new routes, for at most {@code stopDrainSec}. */
+    /**
+     * Transfers leaderships, waits for at most {@code stopWaitSec} until the rings can spare this node, and continues to serve
+     * for at most {@code stopDrainSec} until clients have new routes.
+     */
     void drain() {
+        if (config.stopWaitSeconds() > 0 && config.stopDrainSeconds() > 0) {
+            stop = Stop.WAITING;
+            StopWait.await(
+                    rings.stream().flatMap(RingSlot::departure).toList(), stopBlockers, config.stopWaitSeconds());
+        }
+        stop = Stop.LEAVING;
         drainGrpc.run();
         Draining.drain(rings.stream().flatMap(RingSlot::departure).toList(), config.stopDrainSeconds());
     }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *  dataDir/IDENTITY       the owner of the data, and their feature level
  *  dataDir/LAST-START     distinguishes a copy of the directory from the original, see RestoredData
  *  dataDir/MAINTENANCE    present if the node is in maintenance
+ *  dataDir/RESTORING      present until a restore from a backup is complete, see RestoreTarget
  *  dataDir/audit/         the audit log, with access control
  *  dataDir/namesrv/       the data of the embedded nameserver
  *  dataDir/RING/raft/     log, its index and checkpoint, raft-meta
@@ -37,12 +38,17 @@ import org.slf4j.LoggerFactory;
  *  dataDir/RING/snapshots/
  *  dataDir/RING/install/  a copy of another replica, while it is being made
  *  dataDir/RING/RESTORED  present from a restore until the ring has a leader
+ *  dataDir/RING/RETIRED   present while the ring is retired
  *  dataDir/RING/applying  the entry that is being applied
  *  dataDir/RING/skipped/  entries that were not applied
  * </pre>
  */
 final class DataDirectory implements AutoCloseable {
+    static final String RESTORING = "RESTORING";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+    private static final String RETIRED = "RETIRED";
 
     private final Path root;
     private final FileChannel lockFile;
@@ -112,6 +118,24 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Records whether a ring is retired, so that its directory does not count as that of a renamed ring. */
+    void recordRetired(String ring, boolean retired) {
+        try {
+            if (retired && !isRetired(ring)) {
+                DurableFile.write(ring(ring), RETIRED, "");
+                LOG.info("ring {} is retired; remove it from rings, and then delete {}", ring, ring(ring));
+            } else if (!retired && isRetired(ring)) {
+                DurableFile.delete(ring(ring), RETIRED);
+            }
+        } catch (IOException e) {
+            LOG.debug("the file {} of ring {} cannot be changed; the next check tries again", RETIRED, ring, e);
+        }
+    }
+
+    private boolean isRetired(String ring) {
+        return Files.exists(root.resolve(ring).resolve(RETIRED));
+    }
+
     /** Releases the claim to an empty directory, so that clusterName can be corrected. */
     synchronized void release() throws IOException {
         NodeIdentity.release(root);
@@ -119,15 +143,17 @@ final class DataDirectory implements AutoCloseable {
 
     /**
      * Ensures that no ring starts empty while the directory has data of a ring that the settings no longer name. That
-     * usually means that the ring was renamed by mistake.
+     * usually means that the ring was renamed by mistake. Nor may a restore be unfinished.
      *
      * @param named the directories of the rings in the settings
      * @throws IOException if that is the case; the message names the rings and the remedy
      */
     void expectRings(List<String> named) throws IOException {
+        requireNoRestoreInProgress(root);
         List<String> stored = storedRings();
-        List<String> unnamed =
-                stored.stream().filter(ring -> !named.contains(ring)).toList();
+        List<String> unnamed = stored.stream()
+                .filter(ring -> !named.contains(ring) && !isRetired(ring))
+                .toList();
         List<String> fresh =
                 named.stream().filter(ring -> !stored.contains(ring)).toList();
         if (!unnamed.isEmpty() && !fresh.isEmpty()) {
@@ -139,6 +165,14 @@ final class DataDirectory implements AutoCloseable {
         }
         if (!unnamed.isEmpty()) {
             LOG.warn("dataDir has data of the rings {}, which the settings do not name: they are not served", unnamed);
+        }
+    }
+
+    /** Fails if a {@linkplain RestoreTarget restore} into a data directory has begun and not ended. */
+    static void requireNoRestoreInProgress(Path root) throws IOException {
+        if (Files.exists(root.resolve(RESTORING))) {
+            throw new IOException("dataDir " + root.toAbsolutePath()
+                    + " has an unfinished restore; repeat 'ringmq backup restore', or empty the directory");
         }
     }
 

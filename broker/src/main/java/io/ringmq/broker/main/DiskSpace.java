@@ -4,6 +4,7 @@ import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
 import io.ringmq.broker.retention.Retention;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ final class DiskSpace implements WriteGate {
     private final Retention.Gauge gauge;
     private final long minFreeBytes;
     private final int warningPercent;
+    private final BooleanSupplier waitsForBackup;
     private volatile @Nullable String refusalReason;
     private volatile long sizeBytes;
 
@@ -25,8 +27,10 @@ final class DiskSpace implements WriteGate {
      * Creates a gate.
      *
      * @param warningPercent the disk usage above which writes are refused, even if enough bytes are free
+     * @param waitsForBackup whether segments are kept only because they have not been uploaded
      */
-    DiskSpace(Retention.Gauge gauge, long minFreeBytes, int warningPercent) {
+    DiskSpace(Retention.Gauge gauge, long minFreeBytes, int warningPercent, BooleanSupplier waitsForBackup) {
+        this.waitsForBackup = waitsForBackup;
         this.gauge = gauge;
         this.minFreeBytes = minFreeBytes;
         this.warningPercent = warningPercent;
@@ -93,13 +97,20 @@ final class DiskSpace implements WriteGate {
     private @Nullable String reason(DiskUsage usage) {
         if (usage.usableBytes() < minFreeBytes) {
             return "the broker's disk is full (" + usage.usableBytes() + " bytes free, minFreeDiskBytes is "
-                    + minFreeBytes + "); free some space or add a disk";
+                    + minFreeBytes + "); " + remedy("free some space or add a disk");
         }
         if (usage.usedPercent() > warningPercent) {
             return "the broker's disk is full (" + (long) usage.usedPercent()
                     + " percent used, diskSpaceWarningLevelRatio is " + warningPercent
-                    + "); free some space, add a disk or keep less (fileReservedTime, maxLogBytes)";
+                    + "); " + remedy("free some space, add a disk or keep less (fileReservedTime, maxLogBytes)");
         }
         return null;
+    }
+
+    private String remedy(String usual) {
+        return waitsForBackup.getAsBoolean()
+                ? "old log is kept until it is in the backup; mend the backup (ringmq admin status tells why it"
+                        + " fails), or set backupWhenDiskFull=gap"
+                : usual;
     }
 }

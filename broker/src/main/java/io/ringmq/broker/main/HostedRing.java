@@ -42,7 +42,8 @@ final class HostedRing implements AutoCloseable {
                 ring::oldestPendingOffset,
                 ring::trimIndex,
                 this::takeSnapshot,
-                ring.view()::changedSettings);
+                ring.view()::changedSettings,
+                ring.backup()::hold);
     }
 
     private void takeSnapshot() {
@@ -70,9 +71,14 @@ final class HostedRing implements AutoCloseable {
         return MemberAddresses.of(ring.group(), name);
     }
 
+    /** Returns the gate whose users may log in to this node. Tools do not update the users of a retired ring. */
     @Nullable
     RingGate gate() {
-        return ring.gate();
+        return ring.isRetired() ? null : ring.gate();
+    }
+
+    boolean isRetired() {
+        return ring.isRetired();
     }
 
     Departure departure() {

@@ -4,13 +4,16 @@ import io.ringmq.broker.budget.Capacity;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.raft.rpc.Introduction;
+import io.ringmq.raft.rpc.Introduction.Lifecycle;
 import io.ringmq.raft.rpc.Introduction.Setting;
 import io.ringmq.remoting.Release;
 import io.ringmq.server.admin.AdminKey;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +38,14 @@ final class NodeIntroduction implements Supplier<Introduction> {
     private static final int FINGERPRINT_BYTES = 2;
 
     private final Capacity capacity;
+    private final Supplier<Lifecycle> lifecycle;
+    private final Map<String, String> externalAddresses;
     private final List<Setting> settings = new ArrayList<>();
 
-    NodeIntroduction(BrokerConfig config, Capacity capacity, @Nullable AdminKey key) {
+    NodeIntroduction(BrokerConfig config, Capacity capacity, @Nullable AdminKey key, Supplier<Lifecycle> lifecycle) {
+        this.lifecycle = lifecycle;
         this.capacity = capacity;
+        externalAddresses = config.network().external().byRing(config.node().rings());
         config.effective().stream()
                 .filter(setting -> BINDING.contains(setting.key()) || SHOULD_MATCH.contains(setting.key()))
                 .forEach(setting ->
@@ -53,6 +60,15 @@ final class NodeIntroduction implements Supplier<Introduction> {
         return new Capacity(() -> heapBytes, () -> space.sizeBytes() / rings);
     }
 
+    /** Returns the settings that a node of a restored ring must or should have, for the backup. */
+    static Map<String, String> sharedSettings(BrokerConfig config, @Nullable AdminKey key) {
+        Map<String, String> shared = new TreeMap<>(Map.of("adminKey", key == null ? "none" : fingerprint(key)));
+        config.effective().stream()
+                .filter(setting -> BINDING.contains(setting.key()) || SHOULD_MATCH.contains(setting.key()))
+                .forEach(setting -> shared.put(setting.key(), setting.value()));
+        return shared;
+    }
+
     private static String fingerprint(AdminKey key) {
         return "#" + HexFormat.of().formatHex(key.derive("fingerprint").get(0), 0, FINGERPRINT_BYTES);
     }
@@ -60,11 +76,13 @@ final class NodeIntroduction implements Supplier<Introduction> {
     @Override
     public Introduction get() {
         return new Introduction(
-                Release.VERSION,
-                FeatureLevel.LEVEL_1,
-                FeatureLevel.LATEST,
-                capacity.heapBytes().getAsLong(),
-                capacity.diskBytes().getAsLong(),
-                settings);
+                        Release.VERSION,
+                        FeatureLevel.LEVEL_1,
+                        FeatureLevel.LATEST,
+                        capacity.heapBytes().getAsLong(),
+                        capacity.diskBytes().getAsLong(),
+                        settings)
+                .withExternalAddresses(externalAddresses)
+                .withLifecycle(lifecycle.get());
     }
 }

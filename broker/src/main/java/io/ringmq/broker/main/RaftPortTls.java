@@ -59,7 +59,13 @@ record RaftPortTls(NetworkSettings network, NodeSettings node) {
         Stream<String> nameserverHosts = node.nameserverPort().isEmpty()
                 ? Stream.empty()
                 : node.nameservers().stream().map(address -> address.replaceFirst(":\\d+$", ""));
-        return Stream.concat(Stream.of(node.self().host(), network.advertisedAddress()), nameserverHosts)
+        Stream<String> externalHosts = node.rings().stream()
+                .map(network.external()::addressesOf)
+                .flatMap(external -> Stream.of(external.address(), external.ringAddress()))
+                .filter(address -> !address.isEmpty())
+                .map(address -> address.replaceFirst(":\\d+$", ""));
+        return Stream.of(Stream.of(node.self().host(), network.advertisedAddress()), nameserverHosts, externalHosts)
+                .flatMap(hosts -> hosts)
                 .toList();
     }
 

@@ -45,7 +45,7 @@ final class RestoredData {
         if (marked || copied) {
             LOG.warn(
                     "dataDir {} {}; unless its rings are running on other nodes, they begin a new incarnation:"
-                            + " docs/how-to/backup.md#restore",
+                            + " docs/how-to/backup.md#what-clients-see",
                     root.toAbsolutePath(),
                     marked ? "is marked as restored" : "was copied, or has another owner or mode");
             for (Path ring : rings) {

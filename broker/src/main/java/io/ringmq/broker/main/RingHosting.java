@@ -12,6 +12,7 @@ import io.ringmq.broker.metrics.RequestMetrics;
 import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.ServedRing;
+import io.ringmq.broker.runtime.BackupTarget;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.LogApplier;
@@ -43,10 +44,12 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the rings of a node. */
 final class RingHosting {
     private static final int IDLE_TIMEOUT_SECONDS = 120;
+    private static final long RETIREMENT_CHECK_MS = 1_000;
     private static final int WORKER_QUEUE = 10_000;
     private static final int MAX_REQUEST_BYTES_PER_CONNECTION = 32 << 20;
     private static final long BLOCK_CACHE_BYTES = 32L << 20;
@@ -90,7 +93,7 @@ final class RingHosting {
             Path raftFiles = data.raft(endpoint.groupName());
             Ring ring = storage.open(
                     RingSettingsFactory.config(config, endpoint),
-                    runtime(executor, workers),
+                    runtime(executor, workers, services.backup().target(endpoint.name(), resources)),
                     services.admin(),
                     guard(endpoint),
                     RestoredData.markOf(data.ring(endpoint.groupName())),
@@ -115,9 +118,11 @@ final class RingHosting {
             server.trustProxyHeadersFrom(config.security()::isBalancer);
             RequestMetrics requests = share(endpoint, ring, server, workers, resources);
             server.start();
+            new ExternalPort(config, endpoint, ring.group()).open(server, services.timer(), resources);
             VipPort.open(server, endpoint, config);
             ring.register();
             disconnectWhenUnready(endpoint, ring, server, resources);
+            watchRetirement(endpoint, ring, executor, resources);
             RingMonitor monitor = new RingMonitor(
                     ring.group(), ring.metrics(), ring::failingNameservers, server, requests, storage::sizeBytes);
             resources.add(services.monitor().watch(endpoint.name(), monitor, ring.readiness()));
@@ -137,6 +142,16 @@ final class RingHosting {
                     .every("the check of readiness", UnreadyDisconnect.CHECK_INTERVAL_MS, Runnable::run, watch::check);
             resources.<AutoCloseable>add(checks::cancel);
         }
+    }
+
+    private void watchRetirement(RingEndpoint endpoint, Ring ring, DutyPool executor, Closer resources) {
+        Runnable check = () -> {
+            services.monitor().setRetired(endpoint.name(), ring.isRetired());
+            data.recordRetired(endpoint.groupName(), ring.isRetired());
+        };
+        check.run();
+        Timer.Timeout checks = services.timer().every("the check for retirement", RETIREMENT_CHECK_MS, executor, check);
+        resources.<AutoCloseable>add(checks::cancel);
     }
 
     private Workers workers(RingEndpoint endpoint, Closer resources) {
@@ -218,7 +233,7 @@ final class RingHosting {
                 .withFlushMode(config.storage().flush());
     }
 
-    private RingRuntime runtime(DutyPool executor, Workers workers) throws IOException {
+    private RingRuntime runtime(DutyPool executor, Workers workers, @Nullable BackupTarget backup) throws IOException {
         Clock clock = Clock.systemUTC();
         Random random = new Random();
         InetAddress address = InetAddress.getByName(config.network().advertisedAddress());
@@ -234,7 +249,8 @@ final class RingHosting {
                 services.space(),
                 NodeIntroduction.capacity(config, services.space()),
                 Nameservers.over(config.node().nameservers(), services.remoting()),
-                Peers.over(services.remoting()));
+                Peers.over(services.remoting()),
+                backup);
     }
 
     private ServerOptions serverOptions(RingEndpoint endpoint) {

@@ -63,6 +63,7 @@ final class RingSettingsFactory {
                 endpoint.name(),
                 node.nodeId(),
                 new InetSocketAddress(config.network().advertisedAddress(), endpoint.port()),
-                node.ringAddresses().of(endpoint));
+                node.ringAddresses().of(endpoint),
+                config.network().external().addressesOf(endpoint));
     }
 }

@@ -77,9 +77,14 @@ final class RingSlot implements AutoCloseable {
                 .map(open -> new MemberTransport.RingMembers(endpoint.name(), open.members(endpoint.name())));
     }
 
-    /** Returns the ring's gate, or nothing without access control or while the ring is closed. */
+    /** Returns the ring's gate, or nothing without access control or while the ring is closed or retired. */
     Stream<RingGate> gate() {
         return Stream.ofNullable(ring).flatMap(open -> Stream.ofNullable(open.gate()));
+    }
+
+    /** Returns the name of the ring's Raft group if the ring is open and retired. */
+    Stream<String> retiredGroup() {
+        return Stream.ofNullable(ring).filter(HostedRing::isRetired).map(open -> endpoint.groupName());
     }
 
     /** Returns the ring's budgets, or nothing while the ring is closed. */

@@ -1,5 +1,6 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.broker.metrics.Readiness;
 import io.ringmq.server.http.Problem;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the client connections of a replica that stays unready, for load balancers that keep them open. It does so
- * once each time that the replica loses its readiness, so that operators can connect again and repair it.
+ * once each time that the replica loses its readiness, so that operators can connect again and repair it. A
+ * planned stop does not count, because a reset would fail the requests that it drains.
  */
 final class UnreadyDisconnect {
     /** The interval at which {@link #check} must be called, by one thread at a time. */
@@ -34,7 +36,7 @@ final class UnreadyDisconnect {
         if (problem == null) {
             wasReady = true;
             failedChecks = 0;
-        } else if (wasReady && ++failedChecks > seconds) {
+        } else if (wasReady && !problem.code().equals(Readiness.STOPPING) && ++failedChecks > seconds) {
             wasReady = false;
             LOG.warn(
                     "ring {}: closing the client connections after {} s without readiness (unreadyDisconnectSec): {}",

@@ -119,6 +119,7 @@ public final class UnsafeRecoverMain implements Callable<Integer> {
         }
         ClusterMember self = config.node().self();
         DataDirectoryCheck.check(config.node().dataDir(), List.of(endpoint.groupName()));
+        DataDirectory.requireNoRestoreInProgress(config.node().dataDir());
         try (DataDirectory data = DataDirectory.lock(config.node().dataDir())) {
             data.claim(config.node().clusterName(), config.node().nodeId());
             String group = endpoint.groupName();

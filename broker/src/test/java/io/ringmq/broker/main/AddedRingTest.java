@@ -1,11 +1,13 @@
 package io.ringmq.broker.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 class AddedRingTest {
+    private static final String NOT_FOUNDED = "\"ring\":\"ring-1\",\"code\":\"not_founded\"";
+
     @Test
     void ringIsFoundedOnceAllNodesAreConfigured(@TempDir Path dir) throws IOException {
         try (Nodes nodes = new Nodes(dir).startAll()) {
@@ -29,16 +33,36 @@ class AddedRingTest {
             for (int node : List.of(0, 1)) {
                 nodes.stop(node);
                 nodes.start(node);
-                Polling.until("only the new ring waits", () -> {
-                    String ready = nodes.http(node, "/ready").body();
-                    return ready.contains("\"ring\":\"ring-1\",\"code\":\"no_voter\"") && !ready.contains("ring-0");
-                });
+                Polling.until(
+                        "the node is ready without the new ring",
+                        () -> nodes.http(node, "/ready?caughtUp=true").status() == 200);
+                assertTrue(nodes.http(node, "/health").body().contains(NOT_FOUNDED));
+                assertEquals(503, nodes.http(node, "/ready?ring=ring-1").status());
                 new Socket(InetAddress.getLoopbackAddress(), nodes.clientPort(node, 1)).close();
             }
             nodes.restart(2);
 
             awaitAllReady(nodes);
+            nodes.awaitHealthy();
             assertEquals(Map.of(), nodes.failures());
+
+            nodes.stop(2);
+            Files.move(nodes.dataDir(2).resolve("ring-1"), dir.resolve("lost"));
+            nodes.start(2);
+            Polling.until("a lost ring is not taken for a new one", () -> {
+                String ready = nodes.http(2, "/ready").body();
+                return ready.contains("\"ring\":\"ring-1\",\"code\":\"held_back\"");
+            });
+        }
+    }
+
+    @Test
+    void aNodeWhoseRingsAreAllNewIsNotReady(@TempDir Path dir) {
+        try (Nodes nodes = new Nodes(dir).rings(2)) {
+            nodes.start(0);
+            Nodes.Page ready = nodes.http(0, "/ready");
+            assertEquals(503, ready.status());
+            assertTrue(ready.body().contains("\"ring\":\"ring-0\",\"code\":\"no_voter\""), ready.body());
         }
     }
 

@@ -194,6 +194,7 @@ class MemoryPlanTest {
                     POPPED_MESSAGES,
                     POPPED_QUEUES,
                     USERS,
+                    QUOTAS,
                     CONSUMERS,
                     PRODUCERS -> "[budget](#budgets)";
             case REMEMBERED_SENDS, IDEMPOTENT_PRODUCERS, DEPARTED_MEMBERS, KEY_CACHE, CHANGE_CACHE, GRPC_ROUTES ->

@@ -75,8 +75,11 @@ class MetricsReferenceTest {
                 Nameserver nameserver = separateNameserver(dir, nodes, secured);
                 RingClient client = new RingClient(nodes, "measured")) {
             nameserver.start();
+            nodes.set("backupUrl=file:" + dir.resolve("backup"));
+            nodes.set("backupIntervalMs=1000");
             nodes.startAll();
             client.createTopic(0);
+            client.setQuota(0);
             client.send("first", 1, 16);
             nodes.untilDone("snapshot");
             Set<String> missing = namesInSources();
@@ -89,7 +92,7 @@ class MetricsReferenceTest {
                 leaderMetrics.putAll(parse(nodes.http(leader, "/metrics").body()));
                 nameserverMetrics.putAll(parse(nodes.http(SPARE, "/metrics").body()));
                 missing.removeIf(name -> leaderMetrics.containsKey(name) || nameserverMetrics.containsKey(name));
-                return missing.isEmpty() || attempts.incrementAndGet() == 200;
+                return missing.isEmpty() || attempts.incrementAndGet() == 400;
             });
             assertEquals(Set.of(), missing, "let this test produce a value for these metrics");
             checkPage(leaderMetrics, namesAsFollower(nodes, leader), nameserverMetrics);

@@ -103,6 +103,10 @@ class NodeResourcesTest {
             assertRefusal("none of [b], which would begin with nothing", () -> data.expectRings(List.of("b")));
             Path another = data.raft("b");
             data.expectRings(List.of("b"));
+            data.recordRetired("a", true);
+            data.expectRings(List.of("b", "c"));
+            data.recordRetired("a", false);
+            assertRefusal("has data of the rings [a]", () -> data.expectRings(List.of("b", "c")));
             assertTrue(Files.exists(unused) && Files.exists(another));
         }
     }
@@ -159,7 +163,7 @@ class NodeResourcesTest {
     @Test
     void writesAreRefusedWhileTheDiskIsFull() {
         AtomicLong free = new AtomicLong(100);
-        DiskSpace space = new DiskSpace(() -> new DiskUsage(10, free.get()), 50, 90);
+        DiskSpace space = new DiskSpace(() -> new DiskUsage(10, free.get()), 50, 90, () -> false);
         space.check();
         assertNull(space.refusalReason());
 
@@ -175,7 +179,7 @@ class NodeResourcesTest {
     @Test
     void writesAreRefusedAtTheWarningRatioToo() {
         AtomicLong used = new AtomicLong(900);
-        DiskSpace space = new DiskSpace(() -> new DiskUsage(used.get(), 1_000 - used.get()), 50, 90);
+        DiskSpace space = new DiskSpace(() -> new DiskUsage(used.get(), 1_000 - used.get()), 50, 90, () -> false);
         space.check();
         assertNull(space.refusalReason(), "not exceeded yet");
 
@@ -185,13 +189,22 @@ class NodeResourcesTest {
     }
 
     @Test
+    void aRefusalNamesTheBackupIfThatKeepsTheLog() {
+        DiskSpace space = new DiskSpace(() -> new DiskUsage(901, 99), 50, 90, () -> true);
+        space.check();
+
+        assertTrue(String.valueOf(space.refusalReason()).contains("backupWhenDiskFull=gap"));
+    }
+
+    @Test
     void writesAreRefusedIfTheDiskCannotBeQueried() {
         DiskSpace space = new DiskSpace(
                 () -> {
                     throw new IOException("gone");
                 },
                 50,
-                90);
+                90,
+                () -> false);
         space.check();
         assertNotNull(space.refusalReason());
     }

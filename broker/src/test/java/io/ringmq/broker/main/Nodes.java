@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -60,20 +61,19 @@ final class Nodes implements AutoCloseable {
     static final String ADMIN_KEY = "k".repeat(32);
 
     private static final int PORTS_PER_NODE = 12;
-    private static final int PORTS = 2 * FOUNDERS * PORTS_PER_NODE;
-    private static final int BLOCKS = 6;
+    /** A block of ports has those of the nodes, and a last one that reserves the block. */
+    private static final int PORTS = 2 * FOUNDERS * PORTS_PER_NODE + 1;
 
-    /**
-     * The ports lie below the ephemeral range, where an outgoing connection could take the port of a stopped node. Each
-     * concurrent test JVM has its own range.
-     */
-    private static final int FIRST_PORT = 6_100 + Integer.getInteger("ringmq.fork", 0) % 4 * BLOCKS * PORTS;
+    private static final int BLOCKS = 24;
+    /** The ports lie below the ephemeral range, where an outgoing connection could take the port of a stopped node. */
+    private static final int FIRST_PORT = 6_100;
 
     private static final AtomicInteger NEXT_BLOCK =
             new AtomicInteger((int) (ProcessHandle.current().pid() % BLOCKS));
 
     private final Path dir;
-    private final int basePort = freeBlock();
+    private final ServerSocket reservation = reserveBlock();
+    private final int basePort = reservation.getLocalPort() + 1 - PORTS;
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, BrokerProcess> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, Throwable> failures = new ConcurrentHashMap<>();
@@ -103,12 +103,21 @@ final class Nodes implements AutoCloseable {
         set(more);
     }
 
-    private static int freeBlock() {
-        return IntStream.generate(() -> FIRST_PORT + NEXT_BLOCK.getAndIncrement() % BLOCKS * PORTS)
-                .limit(BLOCKS)
-                .filter(base -> IntStream.range(base, base + PORTS).allMatch(Nodes::isFree))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no free ports from " + FIRST_PORT + " on"));
+    /** Listens on the last port of a free block, so that no test in another JVM takes the block while a node is down. */
+    private static ServerSocket reserveBlock() {
+        for (int tries = 0; tries < BLOCKS; tries++) {
+            int base = FIRST_PORT + NEXT_BLOCK.getAndIncrement() % BLOCKS * PORTS;
+            try {
+                ServerSocket reserved = new ServerSocket(base + PORTS - 1, 1, InetAddress.getLoopbackAddress());
+                if (IntStream.range(base, base + PORTS - 1).allMatch(Nodes::isFree)) {
+                    return reserved;
+                }
+                reserved.close();
+            } catch (IOException reservedByAnother) {
+                // The next block may be free.
+            }
+        }
+        throw new IllegalStateException("no free ports from " + FIRST_PORT + " on");
     }
 
     private static boolean isFree(int port) {
@@ -271,6 +280,16 @@ final class Nodes implements AutoCloseable {
                 .close();
     }
 
+    /** Stops a node in the background, as SIGTERM does. */
+    CompletableFuture<Void> signal(int node) {
+        BrokerProcess process = Objects.requireNonNull(running.get(node), name(node) + " does not run");
+        Runnable stop = () -> {
+            process.drain();
+            stop(node);
+        };
+        return CompletableFuture.runAsync(stop, task -> new Thread(task, "stop").start());
+    }
+
     /** Stops and starts a founder, and waits until its rings are healthy. */
     void restart(int node) {
         stop(node);
@@ -285,6 +304,12 @@ final class Nodes implements AutoCloseable {
                 Files.delete(file);
             }
         }
+    }
+
+    /** Returns the status of a replica on a running node. */
+    RaftStatus status(int node, int ring) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(running.get(node)).status().get("ring-" + (firstRing + ring)));
     }
 
     /** The failures that would have ended a process, by node. */
@@ -453,6 +478,11 @@ final class Nodes implements AutoCloseable {
         if (remoting != null && loops != null) {
             remoting.close();
             loops.close();
+        }
+        try {
+            reservation.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

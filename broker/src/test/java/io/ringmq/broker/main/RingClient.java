@@ -2,6 +2,9 @@ package io.ringmq.broker.main;
 
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.raft.Polling;
+import io.ringmq.remoting.cluster.QuotaRules;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueueOffsetHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
@@ -18,6 +21,7 @@ import io.ringmq.remoting.transport.RemotingClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,6 +64,12 @@ final class RingClient implements AutoCloseable {
     void createTopic(int ring) {
         Header header = new CreateTopicHeader(topic, "TBW102", 2, 2, READ_WRITE, "SINGLE_TAG", 0, false, "");
         retryUntilSuccess(ring, Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header));
+    }
+
+    /** Gives the topic a quota that no test reaches. */
+    void setQuota(int ring) {
+        retryUntilSuccess(
+                ring, new QuotaRules.Change(Kind.TOPIC, topic, Map.of(Rate.MESSAGES_IN, 1_000_000L)).toRequest());
     }
 
     /** Sends messages one after the other. A body is the prefix and a number, padded with spaces to its size. */

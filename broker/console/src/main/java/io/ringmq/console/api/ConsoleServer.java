@@ -96,6 +96,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         routeTopicsAndGroups();
         routeMessages();
         routeTables();
+        routeQuotas();
         routeUsers(new UserEndpoints(accounts));
         restarts.resume();
     }
@@ -241,6 +242,21 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         get(WATCH, TableWatch::next, "table", "prefix", "cursor", "waitSeconds", "image", "preview");
         change("put-key", TableKeys::put, "table", "key", "text", "base64", "ifVersion", "ttlMs");
         change("delete-key", TableKeys::delete, "table", "key", "ifVersion");
+    }
+
+    private void routeQuotas() {
+        get("quotas", QuotaEndpoints::list, "search", "offset", "limit");
+        change(
+                "set-quota",
+                QuotaEndpoints::set,
+                "kind",
+                "name",
+                "rings",
+                "messagesIn",
+                "bytesIn",
+                "messagesOut",
+                "bytesOut");
+        change("delete-quota", QuotaEndpoints::delete, "kind", "name", "rings");
     }
 
     private void routeUsers(UserEndpoints users) {

@@ -69,8 +69,16 @@ final class RingReport {
             @Nullable Integer featureLevel,
             @Nullable String slowestVoter,
             @Nullable Long quorumP99Micros,
+            @Nullable BackupRow backup,
             List<ReplicaRow> replicas,
             List<ElectionRow> elections) {}
+
+    /**
+     * The backup of a ring, as its leader sees it.
+     *
+     * @param ageMs the age of the last restore point, or null if the leader has seen none
+     */
+    record BackupRow(@Nullable Long ageMs, long pendingBytes, int gaps) {}
 
     record ReplicaRow(
             String node,
@@ -215,6 +223,10 @@ final class RingReport {
                 nullIfUnknown(leader.map(ReplicaStatusBody::timings)
                         .map(ReplicaTimings::quorum)
                         .map(ReplicaTimings.Latency::p99Micros)),
+                leader.map(ReplicaStatusBody::backup)
+                        .map(backup -> new BackupRow(
+                                backup.ageMs() < 0 ? null : backup.ageMs(), backup.pendingBytes(), backup.holes()))
+                        .orElse(null),
                 replicas,
                 elections(ring));
     }
@@ -234,11 +246,22 @@ final class RingReport {
             memberProblem(ring, member)
                     .ifPresent(text -> findings.add(new HealthFinding(Severity.WARNING, text, "node", id(member))));
         }
+        backupProblem(ring)
+                .ifPresent(text -> findings.add(new HealthFinding(Severity.WARNING, text, "ring", ring.name())));
         ring.statuses()
                 .filter(status -> status.node().maintenance())
                 .forEach(status -> findings.add(new HealthFinding(
                         Severity.INFO, Phrase.IN_MAINTENANCE.with(status.nodeId()), "node", status.nodeId())));
         return findings;
+    }
+
+    /** Returns one failure of the ring's backup, preferably the leader's, since all nodes tend to have the same. */
+    private static Optional<Text> backupProblem(RingStatus ring) {
+        return Stream.concat(ring.leader().map(ReplicaReport::status).stream(), ring.statuses())
+                .flatMap(status -> Stream.ofNullable(status.backup())
+                        .flatMap(backup -> Stream.ofNullable(backup.problem()))
+                        .map(problem -> Phrase.BACKUP_FAILS.with(ring.name(), status.nodeId(), problem)))
+                .findFirst();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.ringmq.console.cluster.Topology.Identity;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.cluster.BrokerClassifier;
 import io.ringmq.remoting.cluster.BrokerClassifier.Listing;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.message.UniqueMessageIds;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -154,12 +155,18 @@ public final class ClusterView {
         Map<String, BrokerData> apacheBrokers = Listing.merge(listingsByNameserver.values(), Listing::rocketMqBrokers);
         registered.forEach(ring -> apacheBrokers.remove(ring.brokerName()));
         Map<String, List<CompletableFuture<ReplicaReport>>> futures = new TreeMap<>();
+        Set<String> retired = ConcurrentHashMap.newKeySet();
         addresses(registered, apacheBrokers.keySet(), before)
-                .forEach((ring, addresses) ->
-                        futures.put(ring, addresses.stream().map(this::status).toList()));
+                .forEach((ring, addresses) -> futures.put(
+                        ring,
+                        addresses.stream()
+                                .map(address -> status(address, () -> retired.add(ring)))
+                                .toList()));
         List<RingStatus> rings = new ArrayList<>();
         futures.forEach((ring, replicas) -> rings.add(new RingStatus(
                 ring, replicas.stream().map(CompletableFuture::join).toList())));
+        rings.removeIf(ring -> retired.contains(ring.name()));
+        ringsSeenMs.keySet().removeAll(retired);
         Map<String, List<String>> voters = new HashMap<>();
         rings.forEach(ring -> voters.put(ring.name(), voters(ring).orElse(before.votersOf(ring))));
         return new Topology(
@@ -239,7 +246,7 @@ public final class ClusterView {
         return addresses;
     }
 
-    private CompletableFuture<ReplicaReport> status(String address) {
+    private CompletableFuture<ReplicaReport> status(String address, Runnable onRetired) {
         AdminKey key = localNode.key();
         if (key == null) {
             return CompletableFuture.completedFuture(new ReplicaReport(address, null, NO_KEY, true));
@@ -247,9 +254,15 @@ public final class ClusterView {
         Command request = key.signFor(
                 address, Command.request(RequestCode.GET_REPLICA_STATUS, Map.of()), nowMs(), random.nextLong());
         return send(address, request, STATUS_TIMEOUT_MS)
-                .thenApply(reply -> reply.succeeded()
-                        ? new ReplicaReport(address, ReplicaStatusBody.decode(reply.body()), null)
-                        : new ReplicaReport(address, null, reply.remark(), reply.code() == ResponseCode.NO_PERMISSION))
+                .thenApply(reply -> {
+                    if (RingStage.of(reply.fields()) == RingStage.RETIRED) {
+                        onRetired.run();
+                    }
+                    return reply.succeeded()
+                            ? new ReplicaReport(address, ReplicaStatusBody.decode(reply.body()), null)
+                            : new ReplicaReport(
+                                    address, null, reply.remark(), reply.code() == ResponseCode.NO_PERMISSION);
+                })
                 .exceptionally(malformed -> new ReplicaReport(address, null, malformed.getMessage()));
     }
 

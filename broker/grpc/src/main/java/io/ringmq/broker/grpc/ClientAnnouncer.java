@@ -108,8 +108,9 @@ final class ClientAnnouncer {
      * hosted here.
      */
     void ringFor(GrpcEndpoint client, Settings settings, Outcome<String> outcome) {
-        Optional<String> used =
-                client.profile().rings().stream().min(Comparator.comparing(ring -> served.find(ring) == null));
+        Optional<String> used = client.profile().rings().stream()
+                .filter(ring -> !served.isRetired(ring))
+                .min(Comparator.comparing(ring -> served.find(ring) == null));
         Optional<String> topic = topics(settings).findFirst();
         if (used.isPresent()) {
             outcome.done(used.get());
@@ -124,6 +125,7 @@ final class ClientAnnouncer {
 
     private void anyHostedRing(Outcome<String> outcome) {
         served.all().stream()
+                .filter(ring -> !ring.ring().isRetired())
                 .findFirst()
                 .ifPresentOrElse(
                         ring -> outcome.done(ring.name()),

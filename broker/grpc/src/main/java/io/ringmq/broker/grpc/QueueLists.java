@@ -4,7 +4,7 @@ import apache.rocketmq.v2.Broker;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.MessageQueue;
 import com.google.protobuf.UnknownFieldSet;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
@@ -41,7 +41,7 @@ final class QueueLists {
             if (hasMemory && !call.carrier().isCancelled()) {
                 outcome.done(List.of(response.get()));
             } else {
-                outcome.refused(new Refusal(Reason.BUSY, Call.NO_MEMORY));
+                outcome.refused(new Refusal(Reason.BUSY, CallMemory.NO_MEMORY));
             }
         };
         if (call.carrier().reserve(bytes)) {

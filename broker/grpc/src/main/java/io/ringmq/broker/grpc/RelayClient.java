@@ -4,7 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.MessageLite;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
@@ -68,7 +68,7 @@ final class RelayClient {
                 if (hasMemory) {
                     forwarded.attempt(0);
                 } else {
-                    outcome.refused(new Refusal(Reason.BUSY, Call.NO_MEMORY));
+                    outcome.refused(new Refusal(Reason.BUSY, CallMemory.NO_MEMORY));
                 }
             });
         } else {

@@ -3,7 +3,7 @@ package io.ringmq.broker.grpc;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.remoting.message.WireMessage;
@@ -107,7 +107,7 @@ final class ResponseBatch {
                         outcome,
                         () -> outcome.done(entries.stream().map(this::toMessage).toList()));
             } else {
-                outcome.refused(new Refusal(Refusal.Reason.BUSY, Call.NO_MEMORY));
+                outcome.refused(new Refusal(Refusal.Reason.BUSY, CallMemory.NO_MEMORY));
             }
         };
         if (entries.isEmpty() || call.reserve((int) bytes)) {

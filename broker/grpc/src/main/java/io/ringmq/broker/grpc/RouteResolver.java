@@ -151,7 +151,9 @@ final class RouteResolver {
         List<Route.Part> parts = new ArrayList<>(reported.values());
         for (ServedRing ring : served.all()) {
             TopicConfig config = ring.ring().view().topic(topic);
-            if (config != null && !reported.containsKey(ring.name())) {
+            if (config != null
+                    && !reported.containsKey(ring.name())
+                    && !ring.ring().isRetired()) {
                 parts.add(new Route.Part(
                         ring.name(), config.readQueues(), config.writeQueues(), config.permission(), true, true));
             }

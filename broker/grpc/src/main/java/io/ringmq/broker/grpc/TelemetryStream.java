@@ -5,7 +5,7 @@ import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.MessageLite;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.grpc.transport.Exchange;
 import io.ringmq.broker.grpc.transport.Method;
@@ -192,7 +192,7 @@ final class TelemetryStream implements Method.Listener, CommandChannel {
                 .setStatus(Statuses.OK)
                 .setSettings(response)
                 .build())) {
-            throw new CodedException(Code.TOO_MANY_REQUESTS, Call.NO_MEMORY);
+            throw new CodedException(Code.TOO_MANY_REQUESTS, CallMemory.NO_MEMORY);
         }
         Settings following = takeNext();
         if (following != null) {

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The addresses by which tools and other nodes reach this replica's port: the advertised address, or its host as given
- * in {@code members}.
+ * The addresses by which tools and other nodes reach this replica's port: the advertised address, its host as given
+ * in {@code members}, or the external address.
  */
 public final class LocalAddresses {
     private final String advertised;
@@ -19,11 +19,14 @@ public final class LocalAddresses {
 
     public LocalAddresses(RingIdentity identity, RaftPeer self) {
         advertised = identity.clientAddress();
-        all = Stream.of(
+        Stream<String> internal = Stream.of(
                         identity.address().getHostString(),
                         identity.address().getAddress().getHostAddress(),
                         self.host())
-                .map(host -> normalize(host + ":" + identity.address().getPort()))
+                .map(host -> host + ":" + identity.address().getPort());
+        all = Stream.concat(internal, Stream.of(identity.external().address()))
+                .filter(address -> !address.isEmpty())
+                .map(LocalAddresses::normalize)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -38,7 +41,7 @@ public final class LocalAddresses {
             throw new DeniedException(
                     DeniedException.Reason.BAD_ADMIN_KEY,
                     "this request was signed for " + addressee + ", and has come to " + advertised
-                            + "; reach each node by its advertisedAddress");
+                            + "; reach each node by its advertisedAddress or externalAddress");
         }
     }
 }

@@ -10,6 +10,7 @@ import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.remoting.access.Access;
 import io.ringmq.remoting.access.Access.Level;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.Gate;
@@ -149,9 +150,13 @@ public final class RingGate implements Gate {
             admission.refuse(RefusalCodec.codeOf(refusal.reason()), refusal.text());
             return;
         }
+        // Handlers trust a relayed request, for example to have been counted against its quota. On a commit the mark
+        // only keeps the offset from moving back, which the tools that copy offsets rely on.
+        boolean keepsMark = proof == null || request.code() == RequestCode.UPDATE_CONSUMER_OFFSET;
+        Command trusted = keepsMark ? request : LeaderFields.unmarkRelayed(request);
         // The admin handlers verify the signature again, and reject replays.
         admission.admit(
-                Objects.requireNonNull(rule).level() == Level.ADMIN_KEY ? request : caller.stamp(request),
+                Objects.requireNonNull(rule).level() == Level.ADMIN_KEY ? request : caller.stamp(trusted),
                 responseFilter(request, rule, caller, proof, verdict));
     }
 

@@ -1,40 +1,19 @@
 package io.ringmq.broker.access;
 
 import io.ringmq.remoting.body.AccessBodies.UserBody;
+import io.ringmq.remoting.cluster.UserRules;
 import io.ringmq.server.admin.AdminKey;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Arrays;
-import java.util.Base64;
+import io.ringmq.server.admin.SecretCipher;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Seals (encrypts) the secrets of users. A signature can be verified only with the secret itself, so a hash is not
- * enough.
- *
- * <p>The log, the state, snapshots and responses contain {@code sealed:} followed by Base64 of a 12-byte nonce and the
- * secrets, one per line, encrypted with AES-256-GCM. The key is derived from the admin key, and the user's name is the
- * associated data. Thread-safe.
- */
+/** Changes the secrets of users, which a ring keeps sealed by a {@link SecretCipher}. Thread-safe. */
 public final class Secrets {
-    private static final String SEALED = "sealed:";
-
     /** The prefix of a secret that is to be valid in addition to the newest one. */
     private static final String ALSO = "also:";
 
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BYTES = 16;
-
-    /** The keys that can decrypt. The first one also encrypts. */
-    private final List<SecretKeySpec> keys;
-
+    private final SecretCipher cipher;
     private final RandomGenerator nonces;
 
     /**
@@ -43,9 +22,7 @@ public final class Secrets {
      * @param nonces a secure generator, except in tests
      */
     public Secrets(AdminKey adminKey, RandomGenerator nonces) {
-        this.keys = adminKey.derive("secrets of users").stream()
-                .map(key -> new SecretKeySpec(key, "AES"))
-                .toList();
+        this.cipher = new SecretCipher(adminKey);
         this.nonces = nonces;
     }
 
@@ -57,8 +34,8 @@ public final class Secrets {
      * @throws IllegalArgumentException if the password is invalid
      */
     List<String> withPassword(String user, String password, List<String> before) {
-        if (password.startsWith(SEALED)) {
-            List<String> copied = open(user, password, keys);
+        if (UserRules.isSealed(password)) {
+            List<String> copied = cipher.open(user, password);
             if (copied.isEmpty()) {
                 throw new IllegalArgumentException(
                         "this secret was sealed for another user, or by a cluster with another admin key; give the secret itself");
@@ -75,59 +52,16 @@ public final class Secrets {
     }
 
     String seal(String user, List<String> secrets) {
-        byte[] nonce = new byte[NONCE_BYTES];
-        nonces.nextBytes(nonce);
-        try {
-            byte[] text = cipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, user)
-                    .doFinal(String.join("\n", secrets).getBytes(StandardCharsets.UTF_8));
-            byte[] bytes = Arrays.copyOf(nonce, NONCE_BYTES + text.length);
-            System.arraycopy(text, 0, bytes, NONCE_BYTES, text.length);
-            return SEALED + Base64.getEncoder().encodeToString(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has AES-GCM", e);
-        }
+        return cipher.seal(user, secrets, nonces);
     }
 
     /** Returns a user's decrypted secrets, or an empty list if they were not sealed with a key of this node. */
     List<String> open(User user) {
-        return open(user.name(), user.secrets(), keys);
+        return cipher.open(user.name(), user.secrets());
     }
 
     /** Returns whether only the second admin key can decrypt the user's secrets. */
     boolean needResealing(User user) {
-        return open(user.name(), user.secrets(), keys.subList(0, 1)).isEmpty()
-                && !open(user).isEmpty();
-    }
-
-    private static List<String> open(String user, String sealed, List<SecretKeySpec> keys) {
-        return keys.stream()
-                .flatMap(key -> decrypt(user, sealed, key).stream())
-                .limit(1)
-                .flatMap(String::lines)
-                .toList();
-    }
-
-    private static Optional<String> decrypt(String user, String sealed, SecretKeySpec key) {
-        try {
-            byte[] bytes = Base64.getDecoder().decode(sealed.substring(sealed.indexOf(':') + 1));
-            if (bytes.length < NONCE_BYTES + TAG_BYTES) {
-                return Optional.empty();
-            }
-            byte[] text = cipher(Cipher.DECRYPT_MODE, key, bytes, user)
-                    .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES);
-            return Optional.of(new String(text, StandardCharsets.UTF_8));
-        } catch (AEADBadTagException | IllegalArgumentException e) {
-            return Optional.empty(); // a different key, or invalid Base64
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has AES-GCM", e);
-        }
-    }
-
-    private static Cipher cipher(int mode, SecretKeySpec key, byte[] nonce, String user)
-            throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce, 0, NONCE_BYTES));
-        cipher.updateAAD(user.getBytes(StandardCharsets.UTF_8));
-        return cipher;
+        return cipher.needsSecondKey(user.name(), user.secrets());
     }
 }

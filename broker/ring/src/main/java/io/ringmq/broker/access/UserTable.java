@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ public final class UserTable implements StatePart {
     private final AtomicLong bytes = new AtomicLong();
     private final IntSupplier featureLevel;
     private volatile Consumer<User> onChange = before -> {};
+    private BiConsumer<StateBatch, String> onDelete = (batch, name) -> {};
 
     private UserTable(IntSupplier featureLevel) {
         this.featureLevel = featureLevel;
@@ -50,6 +52,11 @@ public final class UserTable implements StatePart {
      */
     void onChange(Consumer<User> listener) {
         onChange = listener;
+    }
+
+    /** Sets the action that deletes what other parts of the state keep for a user. Call it before the first record. */
+    public void onDelete(BiConsumer<StateBatch, String> action) {
+        onDelete = action;
     }
 
     private void set(String name, @Nullable Put stored) {
@@ -116,6 +123,7 @@ public final class UserTable implements StatePart {
         }
         batch.delete(Family.META, key(delete.name()));
         set(delete.name(), null);
+        onDelete.accept(batch, delete.name());
         return true;
     }
 
@@ -154,6 +162,10 @@ public final class UserTable implements StatePart {
     /** Returns all users, sorted by name. */
     Stream<User> all() {
         return byName.values().stream().map(Put::user).sorted(Comparator.comparing(User::name));
+    }
+
+    public boolean has(String name) {
+        return byName.containsKey(name);
     }
 
     public int count() {

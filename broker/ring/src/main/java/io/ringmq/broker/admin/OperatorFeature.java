@@ -1,6 +1,7 @@
 package io.ringmq.broker.admin;
 
 import io.ringmq.broker.access.LocalAddresses;
+import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.proposal.Proposals;
@@ -8,6 +9,7 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.verify.GetDigestHandler;
 import io.ringmq.broker.verify.StartVerifyHandler;
 import io.ringmq.broker.verify.Verification;
@@ -43,11 +45,13 @@ public final class OperatorFeature implements Feature {
 
     private final RingIdentity identity;
     private final RaftGroup group;
+    private final RingView view;
     private final Proposals proposals;
     private final Verification verification;
     private final RingLeader leader;
     private final RingRuntime runtime;
     private final @Nullable AdminAccess access;
+    private final BackupFeature backup;
 
     /**
      * Creates the feature.
@@ -55,9 +59,15 @@ public final class OperatorFeature implements Feature {
      * @param access null if the ring accepts no admin requests
      */
     public OperatorFeature(
-            RingServices ring, Verification verification, RingLeader leader, @Nullable AdminAccess access) {
+            RingServices ring,
+            Verification verification,
+            RingLeader leader,
+            @Nullable AdminAccess access,
+            BackupFeature backup) {
+        this.backup = backup;
         identity = ring.identity();
         group = ring.group();
+        view = ring.view();
         proposals = ring.proposals();
         this.verification = verification;
         this.leader = leader;
@@ -92,7 +102,8 @@ public final class OperatorFeature implements Feature {
                                 runtime.random().nextLong()));
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
-                new ReplicaStatusHandler(identity, group, proposals.levels(), admin.node(), runtime.clock()),
+                new ReplicaStatusHandler(
+                        identity, group, admin.node(), runtime.clock(), new ReplicaStatusHandler.Sources(backup, view)),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

@@ -1,9 +1,10 @@
 package io.ringmq.broker.admin;
 
+import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
-import io.ringmq.broker.proposal.FeatureLevelGuard;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.RingView;
 import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
@@ -12,6 +13,7 @@ import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.Release;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
@@ -31,17 +33,19 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaStatusHandler implements RequestHandler {
     private final RingIdentity identity;
     private final RaftGroup group;
-    private final FeatureLevelGuard levels;
     private final AdminNode node;
     private final Clock clock;
+    private final Sources sources;
 
-    public ReplicaStatusHandler(
-            RingIdentity identity, RaftGroup group, FeatureLevelGuard levels, AdminNode node, Clock clock) {
+    /** The parts of the ring that add to the status of its Raft group. */
+    record Sources(BackupFeature backup, RingView view) {}
+
+    ReplicaStatusHandler(RingIdentity identity, RaftGroup group, AdminNode node, Clock clock, Sources sources) {
         this.identity = identity;
         this.group = group;
-        this.levels = levels;
         this.node = node;
         this.clock = clock;
+        this.sources = sources;
     }
 
     @Override
@@ -68,10 +72,15 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         Release.VERSION,
                         FeatureLevel.LEVEL_1,
                         FeatureLevel.LATEST,
-                        levels.current(),
+                        sources.view.featureLevel(),
                         group.membership().introductions().differences(),
-                        group.membership().introductions().conflicts()));
-        responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(body.encode()));
+                        group.membership().introductions().conflicts()),
+                sources.backup.status());
+        Command response = request.reply(ResponseCode.SUCCESS, null).withBody(body.encode());
+        responder.reply(
+                Retirement.isRetired(group, sources.view)
+                        ? response.withField(RingStage.KEY, RingStage.RETIRED.toString())
+                        : response);
     }
 
     private ReplicaStatusBody.RaftView raft(RaftStatus status) {

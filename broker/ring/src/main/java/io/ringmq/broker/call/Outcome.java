@@ -16,6 +16,9 @@ public interface Outcome<T> {
     /** Reports that the operation may have taken effect, or may still do so, possibly under another leader. */
     void unknown(String reason);
 
+    /** Reports, before {@link #done}, that a quota delays the result. */
+    default void throttled() {}
+
     /**
      * Returns an outcome for the leader's own work, which treats a refusal and an unknown outcome alike. {@code
      * otherwise} receives the reason.
@@ -100,6 +103,11 @@ public interface Outcome<T> {
         @Override
         public void unknown(String reason) {
             parent.unknown(reason);
+        }
+
+        @Override
+        public void throttled() {
+            parent.throttled();
         }
 
         @Override

@@ -53,6 +53,8 @@ public record Refusal(Reason reason, String text, @Nullable String leader) imple
         NOT_LEADER,
         /** The leader's disk is too full. Retrying at another node would not help. */
         NO_ROOM,
+        /** The sender is too far over a quota. */
+        OVER_QUOTA,
         /** This replica's copy of a message is damaged, and not repaired yet. */
         DAMAGED,
         /** The settings of the topic or group forbid the request. */

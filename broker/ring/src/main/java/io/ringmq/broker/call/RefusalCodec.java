@@ -59,6 +59,9 @@ public final class RefusalCodec {
         if (refusal.reason() == Reason.NO_ROOM) {
             return response.withField(LeaderFields.WRITES_CLOSED, "true");
         }
+        if (refusal.reason() == Reason.OVER_QUOTA) {
+            return response.withField(LeaderFields.OVER_QUOTA, "true");
+        }
         return refusal.leader() == null ? response : response.withField(LeaderFields.ADDRESS, refusal.leader());
     }
 
@@ -67,10 +70,8 @@ public final class RefusalCodec {
      * for the code.
      */
     public static Refusal fromResponse(Command response) {
-        Reason reason =
-                response.fields().containsKey(LeaderFields.WRITES_CLOSED) ? Reason.NO_ROOM : reasonOf(response.code());
         return new Refusal(
-                Objects.requireNonNullElse(namedIn(response), reason),
+                Objects.requireNonNullElse(namedIn(response), reasonOf(response)),
                 Objects.requireNonNullElse(response.remark(), ""),
                 response.fields().get(LeaderFields.ADDRESS));
     }
@@ -93,7 +94,7 @@ public final class RefusalCodec {
             case BUSY, OVER_BUDGET -> ResponseCode.SYSTEM_BUSY;
             case UNSUPPORTED, FEATURE_LEVEL -> ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
             case ILLEGAL_MESSAGE, ILLEGAL_TIME, TOO_LARGE, ILLEGAL_QUEUE -> ResponseCode.MESSAGE_ILLEGAL;
-            case UNAVAILABLE, NOT_LEADER, NO_ROOM, DAMAGED -> ResponseCode.SERVICE_NOT_AVAILABLE;
+            case UNAVAILABLE, NOT_LEADER, NO_ROOM, OVER_QUOTA, DAMAGED -> ResponseCode.SERVICE_NOT_AVAILABLE;
             case FORBIDDEN, NO_RIGHT -> ResponseCode.NO_PERMISSION;
             case UNKNOWN_TOPIC -> ResponseCode.TOPIC_NOT_EXIST;
             case NOT_FOUND -> ResponseCode.QUERY_NOT_FOUND;
@@ -111,6 +112,13 @@ public final class RefusalCodec {
             case UNKNOWN_PRODUCER -> ResponseCode.UNKNOWN_PRODUCER;
             case GIVEN_UP -> ResponseCode.SEND_GIVEN_UP;
         };
+    }
+
+    private static Reason reasonOf(Command response) {
+        if (response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
+            return Reason.OVER_QUOTA;
+        }
+        return response.fields().containsKey(LeaderFields.WRITES_CLOSED) ? Reason.NO_ROOM : reasonOf(response.code());
     }
 
     /** Returns the most general reason that has this code. */

@@ -60,6 +60,11 @@ public record RemotingCall(Command request, Responder responder) implements Call
     }
 
     @Override
+    public boolean isOneway() {
+        return request.isOneway();
+    }
+
+    @Override
     public void afterPass(Runnable task) {
         responder.connection().afterReadPass(task);
     }
@@ -86,6 +91,7 @@ public record RemotingCall(Command request, Responder responder) implements Call
 
     private final class ResponseOutcome implements Outcome<Command> {
         private final @Nullable Function<Refusal, Command> refusing;
+        private boolean isThrottled;
 
         ResponseOutcome(@Nullable Function<Refusal, Command> refusing) {
             this.refusing = refusing;
@@ -93,7 +99,13 @@ public record RemotingCall(Command request, Responder responder) implements Call
 
         @Override
         public void done(Command response) {
-            responder.reply(response);
+            boolean marks = isThrottled && response.code() == ResponseCode.SUCCESS;
+            responder.reply(marks ? response.withField(LeaderFields.THROTTLED, "true") : response);
+        }
+
+        @Override
+        public void throttled() {
+            isThrottled = true;
         }
 
         @Override

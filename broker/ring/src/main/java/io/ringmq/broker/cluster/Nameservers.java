@@ -17,6 +17,9 @@ public interface Nameservers {
      */
     CompletableFuture<Command> invoke(String address, Command request, long timeoutMs);
 
+    /** Closes the connection to a nameserver. The next request opens a new one. */
+    default void disconnect(String address) {}
+
     /** Returns the nameservers at these addresses, each reached over one connection of the transport. */
     static Nameservers over(List<String> addresses, ClientTransport transport) {
         return new Nameservers() {
@@ -28,6 +31,11 @@ public interface Nameservers {
             @Override
             public CompletableFuture<Command> invoke(String address, Command request, long timeoutMs) {
                 return transport.invoke(address, request, timeoutMs);
+            }
+
+            @Override
+            public void disconnect(String address) {
+                transport.closeConnection(address);
             }
         };
     }

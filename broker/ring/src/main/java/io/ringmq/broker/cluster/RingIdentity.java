@@ -1,5 +1,6 @@
 package io.ringmq.broker.cluster;
 
+import io.ringmq.server.registration.RegistrationFields.ExternalAddresses;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param nodeId the node's id in the cluster's configuration
  * @param address where clients reach this replica; it is part of every message id written here, so it must be resolved
  * @param ringAddress the {@code host:port} at which stock clients reach any replica of the ring; null if there is none
+ * @param external the addresses for clients outside the cluster's network; their names need not resolve
  */
 public record RingIdentity(
         String clusterName,
         String ringName,
         String nodeId,
         InetSocketAddress address,
-        @Nullable String ringAddress) {
+        @Nullable String ringAddress,
+        ExternalAddresses external) {
 
     /** The broker id of the leader, to which clients send. */
     public static final long LEADER_ID = 0;
@@ -27,6 +30,16 @@ public record RingIdentity(
             throw new IllegalArgumentException("advertised address " + address
                     + " does not resolve: use an address or a name that this host can look up");
         }
+    }
+
+    /** Creates the identity of a replica without external addresses. */
+    public RingIdentity(
+            String clusterName,
+            String ringName,
+            String nodeId,
+            InetSocketAddress address,
+            @Nullable String ringAddress) {
+        this(clusterName, ringName, nodeId, address, ringAddress, ExternalAddresses.NONE);
     }
 
     /** Creates the identity for a ring without a ring address, whose routes name its replicas. */

@@ -28,6 +28,7 @@ import java.util.function.Function;
  * @param security access control
  * @param memory the division of the heap
  * @param supervised whether a supervisor restarts the process when it ends
+ * @param stopWaitSeconds the maximum time for which a stopping node waits until its rings can spare it
  * @param stopDrainSeconds the maximum time for which a stopping node continues to serve its clients
  * @param effective every setting, for display
  */
@@ -41,6 +42,7 @@ public record BrokerConfig(
         SecuritySettings security,
         MemoryPlan memory,
         boolean supervised,
+        int stopWaitSeconds,
         int stopDrainSeconds,
         List<EffectiveSetting> effective) {
 
@@ -98,6 +100,7 @@ public record BrokerConfig(
         if (problems.isEmpty()) {
             monitoring.problem(node).ifPresent(problems::add);
             monitoring.healthPortProblem(node, values.get(Keys.GRPC_PORT)).ifPresent(problems::add);
+            ExternalSettings.of(values, node).problem(node).ifPresent(problems::add);
             NetworkSettings.grpcProblem(values, node).ifPresent(problems::add);
             NetworkSettings.problem(values, node.bootstrap().members(), node.self())
                     .ifPresent(problems::add);
@@ -119,7 +122,7 @@ public record BrokerConfig(
                 Keys.STATE_MEMORY_BYTES, storage.state().memoryBytes());
         return new BrokerConfig(
                 node,
-                NetworkSettings.of(values, node.self()),
+                NetworkSettings.of(values, node),
                 storage,
                 RaftSettings.of(values),
                 monitoring,
@@ -127,6 +130,7 @@ public record BrokerConfig(
                 SecuritySettings.of(values),
                 memory,
                 values.get(Keys.SUPERVISED),
+                values.get(NodeSettings.STOP_WAIT_SEC),
                 values.get(Keys.STOP_DRAIN_SEC),
                 Keys.ALL.stream()
                         .map(key -> EffectiveSetting.of(values, key, sizes.getOrDefault(key, values.get(key))))

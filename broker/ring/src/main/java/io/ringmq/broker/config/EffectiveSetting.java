@@ -1,5 +1,6 @@
 package io.ringmq.broker.config;
 
+import io.ringmq.backup.store.StoreUrl;
 import io.ringmq.remoting.settings.SettingValues;
 import io.ringmq.server.settings.ByteSize;
 import io.ringmq.server.settings.SettingKey;
@@ -29,6 +30,8 @@ public record EffectiveSetting(
             "dataDir",
             "bindAddress",
             "advertisedAddress",
+            "externalAddress",
+            "externalPortOffset",
             "embeddedNamesrvPort",
             "httpPort",
             "healthPort",
@@ -63,6 +66,9 @@ public record EffectiveSetting(
     }
 
     private static String canonical(Object value, String text) {
+        if (value instanceof StoreUrl) {
+            return SettingValues.plain(text);
+        }
         if (value instanceof Optional<?> optional && optional.isPresent()) {
             return canonical(optional.get(), text);
         }

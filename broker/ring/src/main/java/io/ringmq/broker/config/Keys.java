@@ -121,7 +121,7 @@ final class Keys {
             0,
             600,
             "Maximum time in seconds for which a node [keeps serving clients](../how-to/operations.md#stop-a-node) after SIGTERM."
-                    + " Set it above their route poll interval. 0 exits at once.");
+                    + " Set it above their route poll interval. 0 exits at once, regardless of stopWaitSec.");
 
     static final SettingKey<Optional<Boolean>> TLS_BETWEEN_NODES = SettingKey.plain(
             "tlsBetweenNodes",
@@ -374,7 +374,9 @@ final class Keys {
                     JOIN,
                     RINGS,
                     DATA_DIR,
+                    NodeSettings.REJOIN_VOLUME,
                     SUPERVISED,
+                    NodeSettings.STOP_WAIT_SEC,
                     STOP_DRAIN_SEC,
                     ServerKeys.ADMIN_KEY_FILE),
             new KeyGroup(
@@ -382,6 +384,9 @@ final class Keys {
                     ServerKeys.BIND_ADDRESS,
                     ADVERTISED_ADDRESS,
                     RING_ADDRESS,
+                    ExternalSettings.ADDRESS,
+                    ExternalSettings.RING_ADDRESS,
+                    ExternalSettings.PORT_OFFSET,
                     NetworkSettings.UNREADY_DISCONNECT_SEC,
                     NAMESERVERS,
                     EMBEDDED_NAMESERVER,
@@ -433,6 +438,7 @@ final class Keys {
                     DISK_CLEAN_FORCIBLY_RATIO,
                     DISK_WARNING_RATIO,
                     MIN_FREE_DISK_BYTES),
+            BackupSettings.KEYS,
             new KeyGroup(
                     "Elections and replication",
                     ELECTION_TIMEOUT_MS,

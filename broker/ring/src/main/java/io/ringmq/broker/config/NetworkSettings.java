@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param tlsBetweenNodes whether this node uses TLS when it connects to nameservers and to other nodes
  * @param grpcPort empty if the node serves no gRPC
  * @param unreadyDisconnectSeconds the time after which an unready replica closes its client connections; 0 for never
+ * @param external the addresses and ports for clients outside
  */
 public record NetworkSettings(
         String bindAddress,
@@ -33,7 +34,8 @@ public record NetworkSettings(
         TlsSettings tls,
         boolean tlsBetweenNodes,
         OptionalInt grpcPort,
-        int unreadyDisconnectSeconds) {
+        int unreadyDisconnectSeconds,
+        ExternalSettings external) {
     static final SettingKey<Integer> UNREADY_DISCONNECT_SEC = SettingKey.time(
             "unreadyDisconnectSec",
             0,
@@ -42,26 +44,27 @@ public record NetworkSettings(
             3_600,
             "Seconds after which a replica that has stopped being ready closes the connections to its client port, once."
                     + " Use it behind a load balancer that keeps them open, with more time than the balancer needs to"
-                    + " notice. 0 disables it.");
+                    + " notice. A planned stop does not count. 0 disables it.");
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkSettings.class);
     private static final String LOOPBACK = "127.0.0.1";
 
-    static NetworkSettings of(Settings values, ClusterMember self) {
+    static NetworkSettings of(Settings values, NodeSettings node) {
         String bind = values.get(ServerKeys.BIND_ADDRESS);
         String advertised = values.get(Keys.ADVERTISED_ADDRESS);
         boolean isGiven = !advertised.equalsIgnoreCase("auto") && !isWildcard(advertised);
         TlsSettings.Mode mode = values.get(ServerKeys.TLS_MODE);
         return new NetworkSettings(
                 bind,
-                isGiven ? advertised : defaultAdvertisedAddress(bind, self),
+                isGiven ? advertised : defaultAdvertisedAddress(bind, node.self()),
                 values.get(Keys.IO_THREADS),
                 values.get(Keys.WORKER_THREADS),
                 values.get(Keys.MAX_CONNECTIONS),
                 ServerKeys.tls(values),
                 values.get(Keys.TLS_BETWEEN_NODES).orElse(mode == TlsSettings.Mode.ENFORCING),
                 values.get(Keys.GRPC_PORT),
-                values.get(UNREADY_DISCONNECT_SEC));
+                values.get(UNREADY_DISCONNECT_SEC),
+                ExternalSettings.of(values, node));
     }
 
     /** Returns the conflict between {@code grpcPort} and the node's other ports, if there is one. */

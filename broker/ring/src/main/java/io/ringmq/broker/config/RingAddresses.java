@@ -8,8 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setting {@code ringAddress}: the addresses at which stock clients reach a node's rings, whichever replica serves
- * them.
+ * The value of a setting, such as {@code ringAddress}, that gives each of a node's rings an address.
  *
  * @param host the host for all rings, or null
  * @param port the port that goes with {@code host} if there is only one ring; 0 to use each ring's own port
@@ -56,28 +55,30 @@ public record RingAddresses(@Nullable String host, int port, Map<String, String>
         if (NetworkSettings.isWildcard(endpoint.host())
                 || (endpoint.host().matches("[0-9.]+") && !endpoint.host().matches(IPV4))
                 || endpoint.host().length() > MAX_HOST) {
-            throw new IllegalArgumentException(
-                    "'" + written
-                            + "' names no host that clients could connect to; write that of the balancer, or the floating address");
+            throw new IllegalArgumentException("'" + written
+                    + "' names no host that clients could connect to; write the name or address that they use");
         }
         return endpoint;
     }
 
+    boolean isGiven() {
+        return !equals(NONE);
+    }
+
     /** Returns the conflict between this setting and the node's rings, if there is one. */
-    Optional<String> problem(List<RingEndpoint> rings) {
+    Optional<String> problem(String key, List<RingEndpoint> rings) {
         List<String> names = rings.stream().map(RingEndpoint::name).toList();
         if (port != 0 && names.size() > 1) {
-            return Optional.of("ringAddress has one port for the rings " + names
+            return Optional.of(key + " has one port for the rings " + names
                     + "; leave the port out, or write ring=host:port for each");
         }
         return byRing.keySet().stream()
                 .filter(name -> !names.contains(name))
                 .findFirst()
-                .map(name ->
-                        "ringAddress names '" + name + "', which is not one of the rings " + names + "; correct it");
+                .map(name -> key + " names '" + name + "', which is not one of the rings " + names + "; correct it");
     }
 
-    /** Returns the {@code host:port} of a ring, or null if routes should name its replicas. */
+    /** Returns the {@code host:port} of a ring, or null if it has none. */
     public @Nullable String of(RingEndpoint ring) {
         return host == null ? byRing.get(ring.name()) : host + ":" + (port == 0 ? ring.port() : port);
     }

@@ -13,7 +13,6 @@ import java.util.List;
  * @param port this node's client port for the ring
  */
 public record RingEndpoint(String name, int port) {
-    private static final int MAX_NAME = 64;
 
     /** Returns the name of the ring's Raft group and directory. JRaft does not accept '@'. */
     public String groupName() {
@@ -38,11 +37,9 @@ public record RingEndpoint(String name, int port) {
     private static RingEndpoint parse(String text) {
         int colon = text.lastIndexOf(':');
         String name = colon <= 0 ? "" : text.substring(0, colon);
-        if (name.length() > MAX_NAME || !name.matches("[a-zA-Z][a-zA-Z0-9_-]*(?:@[a-zA-Z0-9_-]+)?")) {
-            throw new IllegalArgumentException("'" + text
-                    + "' is not of the form name:port with a name that starts with a letter and has at most " + MAX_NAME
-                    + " letters, digits, '-' and '_', optionally prefixed with room@ for clients that allocate"
-                    + " queues by machine room");
+        if (!BrokerNames.isRingName(name)) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not of the form name:port with " + BrokerNames.RING_NAME_RULE);
         }
         if (BrokerNames.isStandby(name)) {
             throw new IllegalArgumentException("'" + name + "' ends like a standby name; choose another ring name");

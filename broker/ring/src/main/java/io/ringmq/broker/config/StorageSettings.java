@@ -14,6 +14,7 @@ import java.util.List;
  * @param minFreeDiskBytes the free space below which sends are refused
  * @param retention when log segments are deleted
  * @param snapshots when snapshots are taken
+ * @param backup the backup to an object store
  * @param skipped the log entries that are not applied
  */
 public record StorageSettings(
@@ -23,6 +24,7 @@ public record StorageSettings(
         long minFreeDiskBytes,
         RetentionSettings retention,
         SnapshotSettings snapshots,
+        BackupSettings backup,
         List<SkippedEntry> skipped) {
 
     /**
@@ -43,6 +45,7 @@ public record StorageSettings(
                 values.get(Keys.MIN_FREE_DISK_BYTES),
                 RetentionSettings.of(values),
                 SnapshotSettings.of(values),
+                BackupSettings.of(values),
                 values.get(SkippedEntry.KEY));
     }
 }

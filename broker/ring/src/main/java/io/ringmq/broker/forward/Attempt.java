@@ -1,9 +1,11 @@
 package io.ringmq.broker.forward;
 
 import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.time.Timer;
+import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
@@ -45,6 +47,7 @@ final class Attempt implements Runnable {
     private final boolean send;
     private final boolean failsOver;
     private long deadlineMs;
+    private long quotaDeadlineMs = Long.MAX_VALUE;
     /** True if a leader may have executed the request. */
     private boolean outcomeUnknown;
     /** True if the leader was asked to hold the request for less time than the client requested. */
@@ -87,7 +90,7 @@ final class Attempt implements Runnable {
                 if (reserved) {
                     run();
                 } else {
-                    onResponse.accept(request.reply(ResponseCode.SYSTEM_BUSY, Call.NO_MEMORY));
+                    onResponse.accept(request.reply(ResponseCode.SYSTEM_BUSY, CallMemory.NO_MEMORY));
                 }
             });
         }
@@ -145,11 +148,28 @@ final class Attempt implements Runnable {
         if (response != null && holdShortened && response.code() == ResponseCode.POLLING_TIMEOUT) {
             outcomeUnknown = false;
             run();
+        } else if (response != null && waitsForQuota(response)) {
+            deadlineMs = forwarder.nowMs() + timeoutMs;
+            retryLater();
         } else if (response != null) {
             finishOrRetry(responseTo(request, response));
         } else {
             failed(failure instanceof CompletionException ? failure.getCause() : failure);
         }
+    }
+
+    /**
+     * Returns whether a one-way request that a quota has refused is repeated, since nobody else would send it again. It
+     * keeps its place in its connection's window, which slows the sender. Without that bound, it is given up in the end.
+     */
+    private boolean waitsForQuota(Command response) {
+        if (!request.isOneway() || !response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
+            return false;
+        }
+        if (call.client().isOpen() || quotaDeadlineMs == Long.MAX_VALUE) {
+            quotaDeadlineMs = forwarder.nowMs() + QuotaRules.MAX_ONEWAY_DELAY_MS;
+        }
+        return forwarder.nowMs() < quotaDeadlineMs;
     }
 
     private void failed(@Nullable Throwable failure) {
@@ -220,7 +240,8 @@ final class Attempt implements Runnable {
     /** Returns whether a response is final, so that retrying with this or another leader would not help. */
     private static boolean isFinal(Command response) {
         return response.code() != ResponseCode.SERVICE_NOT_AVAILABLE
-                || response.fields().containsKey(LeaderFields.WRITES_CLOSED);
+                || response.fields().containsKey(LeaderFields.WRITES_CLOSED)
+                || response.fields().containsKey(LeaderFields.OVER_QUOTA);
     }
 
     static Command responseTo(Command request, Command response) {

@@ -76,9 +76,9 @@ public final class LeaderForwarder {
         }
         return switch (spec.forwarding()) {
             case NONE, SIGNED -> local;
-            case OPTIONAL -> toLeader(spec.forwarding(), local);
+            case OPTIONAL -> toLeader(spec.forwarding(), refusingMisdirected(code, local));
             case LEADER, FAIL_FAST, FAILOVER, SEND -> toLeader(spec.forwarding(), refusingOnFollowers(local));
-            case PREFER_LEADER -> preferringLeader(local, spec.timeoutMs());
+            case PREFER_LEADER -> preferringLeader(refusingMisdirected(code, local), spec.timeoutMs());
         };
     }
 
@@ -125,6 +125,19 @@ public final class LeaderForwarder {
                 responder.reply(RefusalCodec.toResponse(request, e.refusal()));
             }
         };
+    }
+
+    /**
+     * Refuses on a follower what another node has forwarded, because a former leader may have restarted with an empty
+     * disk. Handlers that forward by themselves also send requests to followers on purpose.
+     */
+    private RequestHandler refusingMisdirected(int code, RequestHandler local) {
+        if (RequestSpec.has(code, Trait.BY_HANDLER)) {
+            return local;
+        }
+        RequestHandler onLeader = refusingOnFollowers(local);
+        return (request, responder) ->
+                (request.fields().containsKey(Origin.FIELD) ? onLeader : local).handle(request, responder);
     }
 
     private RequestHandler toLeader(ForwardingPolicy policy, RequestHandler local) {

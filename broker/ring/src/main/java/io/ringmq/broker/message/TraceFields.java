@@ -46,6 +46,11 @@ public final class TraceFields {
 
     private record TracingResponder(Responder responder) implements Responder {
         @Override
+        public boolean mayWait() {
+            return responder.mayWait();
+        }
+
+        @Override
         public Connection connection() {
             return responder.connection();
         }

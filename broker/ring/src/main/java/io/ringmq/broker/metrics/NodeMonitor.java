@@ -21,6 +21,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,10 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
     private final @Nullable TlsFiles certificates;
     private final Map<String, RingMonitor> rings = new ConcurrentHashMap<>();
     private final Map<String, Readiness> readiness = new ConcurrentHashMap<>();
+
+    /** The rings that count for neither health nor metrics, because they lose their majority as nodes drop them. */
+    private final Set<String> retired = ConcurrentHashMap.newKeySet();
+
     private volatile Consumer<Samples> grpc = samples -> {};
     private volatile Consumer<Samples> replication = samples -> {};
 
@@ -61,6 +66,15 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
             rings.remove(name);
             readiness.remove(name);
         };
+    }
+
+    /** Stops or resumes reporting a ring. */
+    public void setRetired(String name, boolean isRetired) {
+        if (isRetired) {
+            retired.add(name);
+        } else {
+            retired.remove(name);
+        }
     }
 
     /** Starts reporting the metrics of the gRPC port. */
@@ -92,7 +106,11 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
         grpc.accept(nodeSamples);
         SeriesSelector names = SeriesSelector.of(config.monitoring().maxNames(), query);
         // To RocketMQ a ring is one broker, whose name is its node_id.
-        rings.forEach((name, ring) -> ring.collect(nodeSamples.with("node_id", name), names, clock.millis()));
+        rings.forEach((name, ring) -> {
+            if (!retired.contains(name)) {
+                ring.collect(nodeSamples.with("node_id", name), names, clock.millis());
+            }
+        });
     }
 
     private void addNodeMetrics(Samples samples) {
@@ -132,7 +150,13 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
     @Override
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        config.node().rings().forEach(ring -> problems.addAll(problems(ring.name())));
+        List<String> inUse = inUse();
+        List<String> founding = inUse.stream().filter(this::isFounding).toList();
+        for (String ring : inUse) {
+            // An added ring needs all nodes, and a rolling update restarts the next one only when this one is ready.
+            boolean added = founding.contains(ring) && founding.size() < inUse.size();
+            problems.addAll(added ? List.of(notFounded(ring)) : problems(ring));
+        }
         String full = gate.refusalReason();
         if (full != null) {
             problems.add(new Problem(Severity.DEGRADED, null, "disk_full", full));
@@ -154,6 +178,16 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
         return problems;
     }
 
+    private boolean isFounding(String name) {
+        RingMonitor ring = rings.get(name);
+        return ring != null && ring.isFounding();
+    }
+
+    private static Problem notFounded(String name) {
+        return new Problem(
+                Severity.DEGRADED, name, "not_founded", "the ring is new, and starts when all its nodes have it");
+    }
+
     @Override
     public List<String> rings() {
         return config.node().rings().stream().map(RingEndpoint::name).toList();
@@ -161,8 +195,16 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
 
     @Override
     public @Nullable Problem ringProblem(String name, boolean requireLeader) {
-        Readiness ring = readiness.get(name);
-        return ring == null ? notOpen(name) : ring.notReadyReason(name, requireLeader);
+        // The balancer of the gRPC port checks one ring on behalf of all, and that ring may have been retired.
+        String checked = retired.contains(name) && !requireLeader
+                ? inUse().stream().findFirst().orElse(name)
+                : name;
+        Readiness ring = readiness.get(checked);
+        return ring == null ? notOpen(checked) : ring.notReadyReason(checked, requireLeader);
+    }
+
+    private List<String> inUse() {
+        return rings().stream().filter(ring -> !retired.contains(ring)).toList();
     }
 
     private static Problem notOpen(String name) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * normal length. Thread-safe.
  */
 public final class Readiness {
-    private static final String STOPPING = "stopping";
+    /** The code of the problem of a replica that drains its clients or closes. */
+    public static final String STOPPING = "stopping";
 
     /**
      * The tolerance for Raft's own entries, such as membership changes, which do not advance the state's applied index.

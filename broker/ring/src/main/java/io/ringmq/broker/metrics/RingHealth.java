@@ -51,7 +51,7 @@ final class RingHealth {
                 add(
                         Severity.NOT_READY,
                         "held_back",
-                        "this node has lost its data; remove it and add it again with raft-admin");
+                        "this node has lost its data; remove it and add it again with raft-admin, unless it has rejoinVolume");
             default -> voter(status);
         }
     }

@@ -52,6 +52,10 @@ public final class RingMonitor {
                 failingNameservers.get().size());
     }
 
+    boolean isFounding() {
+        return group.isFounding();
+    }
+
     List<Problem> problems(String name) {
         List<Problem> problems = new ArrayList<>(
                 RingHealth.check(name, group.status(), group.membership().view().progress(), group.stats()));
@@ -62,6 +66,14 @@ public final class RingMonitor {
         for (String difference : group.membership().introductions().differences()) {
             problems.add(new Problem(
                     Severity.DEGRADED, name, "settings_differ", difference + "; it must be the same on every node"));
+        }
+        // Health checks need no login, and the store's response may name accounts.
+        if (service.backupFails()) {
+            problems.add(new Problem(
+                    Severity.DEGRADED,
+                    name,
+                    "backup",
+                    "the backup fails; ringmq admin status and the log give the cause"));
         }
         return problems;
     }

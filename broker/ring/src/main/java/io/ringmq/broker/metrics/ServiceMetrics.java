@@ -1,5 +1,6 @@
 package io.ringmq.broker.metrics;
 
+import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.compaction.RowView;
@@ -7,6 +8,7 @@ import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.group.MemberTable;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
@@ -17,6 +19,7 @@ import io.ringmq.broker.traffic.ZoneTraffic.ClientZone;
 import io.ringmq.broker.transaction.TransactionState;
 import io.ringmq.raft.stats.Histogram;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.server.http.Samples;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +41,8 @@ public final class ServiceMetrics {
     private final ConsumerLag lag;
     private final Budgets budgets;
     private final RowView rows;
+    private final Throttle throttle;
+    private final BackupFeature backup;
 
     public ServiceMetrics(
             SharedState state,
@@ -47,7 +52,10 @@ public final class ServiceMetrics {
             TransactionState transactions,
             Supplier<MessageCounts> counts,
             RowView rows,
-            Budgets budgets) {
+            Budgets budgets,
+            Throttle throttle,
+            BackupFeature backup) {
+        this.backup = backup;
         this.state = state;
         this.traffic = traffic;
         this.clients = clients;
@@ -55,6 +63,7 @@ public final class ServiceMetrics {
         this.transactions = transactions;
         this.budgets = budgets;
         this.rows = rows;
+        this.throttle = throttle;
         lag = new ConsumerLag(state, traffic, clients, counts);
     }
 
@@ -71,6 +80,8 @@ public final class ServiceMetrics {
                 1);
         samples.gauge("ringmq_feature_level", "The feature level of the ring.", state.featureLevel());
         budgets(samples);
+        BackupMetrics.collect(samples, backup.status(), leads);
+        QuotaMetrics.collect(samples, throttle.limiters(), names);
         for (ClientZone zone : ClientZone.values()) {
             addPullMetrics(samples, zone, true);
             addPullMetrics(samples, zone, false);
@@ -80,6 +91,11 @@ public final class ServiceMetrics {
             clients(samples, names);
             lag.collect(samples, names, nowMs);
         }
+    }
+
+    boolean backupFails() {
+        ReplicaStatusBody.BackupView status = backup.status();
+        return status != null && status.problem() != null;
     }
 
     private void addPullMetrics(Samples ringSamples, ClientZone zone, boolean asLeader) {

@@ -6,6 +6,7 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
 
     private long unlessDeciding(Request query) {
         long committed = view.committedOffset(query.group(), query.topic(), query.queueId());
-        if (committed >= 0 || view.topic(query.topic()) == null) {
+        if (committed >= 0 || view.topic(query.topic()) == null || query.group().length() > GroupNames.MAX_LENGTH) {
             return committed;
         }
         long next = view.nextOffset(query.group(), query.topic(), query.queueId());

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * leader serves its pulls, and a position is <em>stale</em> if it is beyond both that end and everything that the leader
  * has served. This needs no offset in the backup and nothing from the client.
  *
+ * <p>The restore has also lost recent retries, so it resets every committed offset. Where a group has progress but no
+ * offset to reset, as after it has expired, that progress takes the place of the restored end.
+ *
  * <p>A consumer that chooses its own position looks the same, so the check ends {@value #CHECK_MS} ms after the restore.
  * If the leader changes or evicts what it has served, consumers go back once more.
  */
@@ -30,29 +33,15 @@ public final class RestoredPositions {
     private final Clock ringClock;
     private final Predicate<String> isBroadcasting;
 
-    /** The queues that groups have used since the restore, least recently used first. */
-    private final Map<Key, Range> ranges = new LinkedHashMap<>(16, 0.75f, true);
+    /** The restored end of each queue, least recently used first. */
+    private final Map<Queue, Long> ends = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Key(long restoreOffset, String group, int topicId, int queueId) {}
+    /** The offset that each unconfirmed group may have reached since the restore, least recently used first. */
+    private final Map<Key, Long> limits = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The offsets of a queue that a group may have reached since the restore. */
-    private static final class Range {
-        final long restoredEnd;
-        private long limit;
+    private record Queue(long restoreOffset, int topicId, int queueId) {}
 
-        Range(long restoredEnd) {
-            this.restoredEnd = restoredEnd;
-            limit = restoredEnd;
-        }
-
-        synchronized void extendTo(long offset) {
-            limit = Math.max(limit, offset);
-        }
-
-        synchronized boolean contains(long offset) {
-            return offset <= limit;
-        }
-    }
+    private record Key(String group, Queue queue, long restoredEnd) {}
 
     /**
      * Creates the check.
@@ -72,46 +61,64 @@ public final class RestoredPositions {
 
     /** Returns whether a position may be from before the restore. Called on the leader. */
     public boolean isStale(String group, String topic, int queueId, long offset) {
-        Range range = unconfirmed(group, topic, queueId);
-        return range != null && !range.contains(offset) && offset > state.minOffset(topic, queueId);
+        Key key = unconfirmed(group, topic, queueId);
+        return key != null
+                && offset > Math.max(initialLimit(key, topic), served(key))
+                && offset > state.minOffset(topic, queueId);
     }
 
     /** Records that a consumer of the group may have reached an offset since the restore. */
     public void reached(String group, String topic, int queueId, long offset) {
-        Range range = unconfirmed(group, topic, queueId);
-        if (range != null) {
-            range.extendTo(offset);
+        Key key = unconfirmed(group, topic, queueId);
+        if (key != null && offset > initialLimit(key, topic)) {
+            raise(limits, key, offset);
         }
     }
 
-    private @Nullable Range unconfirmed(String group, String topicName, int queueId) {
+    private @Nullable Key unconfirmed(String group, String topicName, int queueId) {
         RingHistory.Restore restore = state.history().lastRestore();
         if (restore == null || ringClock.millis() - restore.ringMs() >= CHECK_MS) {
             return null;
         }
         Topic topic = state.find(topicName);
         if (topic == null
+                || group.length() > GroupNames.MAX_LENGTH
                 || GroupNames.isSystem(group)
                 || group.equals(GroupNames.READERS)
                 || isBroadcasting.test(group)) {
             return null;
         }
-        Key key = new Key(restore.physicalOffset(), group, topic.id(), queueId);
-        Range range = find(key);
-        if (range == null) {
-            range = add(key, new Range(state.firstFrom(topicName, queueId, restore.physicalOffset())));
+        Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId);
+        Long end = knownEnd(queue);
+        if (end == null) {
+            end = raise(ends, queue, state.firstFrom(topicName, queueId, restore.physicalOffset()));
         }
-        return state.committedOffset(group, topicName, queueId) > range.restoredEnd ? null : range;
+        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, end);
     }
 
-    private synchronized @Nullable Range find(Key key) {
-        return ranges.get(key);
+    private synchronized @Nullable Long knownEnd(Queue queue) {
+        return ends.get(queue);
     }
 
-    private synchronized Range add(Key key, Range range) {
-        if (ranges.size() >= MAX_QUEUES) {
-            ranges.remove(ranges.keySet().iterator().next());
+    /** Returns the highest position that is valid before the leader has served the group. */
+    private long initialLimit(Key key, String topic) {
+        if (state.committedOffset(key.group, topic, key.queue.queueId) >= 0) {
+            return key.restoredEnd;
         }
-        return ranges.computeIfAbsent(key, absent -> range);
+        long next = state.nextOffset(key.group, topic, key.queue.queueId);
+        return next < 0 ? key.restoredEnd : next;
+    }
+
+    private synchronized long served(Key key) {
+        return limits.getOrDefault(key, 0L);
+    }
+
+    /** Raises an entry to at least an offset, and returns its value. */
+    private synchronized <K> long raise(Map<K, Long> offsets, K key, long offset) {
+        long raised = offsets.merge(key, offset, Math::max);
+        if (offsets.size() > MAX_QUEUES) {
+            offsets.remove(offsets.keySet().iterator().next());
+        }
+        return raised;
     }
 }

@@ -94,9 +94,19 @@ final class BatchHolders {
         listener.accept(holder);
     }
 
+    /** Tells the listener of a pop, if its consumer holds a batch. */
+    void onPop(PopRequest request) {
+        if (!request.holder().isEmpty()) {
+            Holder holder = new Holder(request.group(), request.holder());
+            if (batches.containsKey(holder)) {
+                listener.accept(holder);
+            }
+        }
+    }
+
     /**
-     * Sets the listener that is called on the apply thread whenever a holder takes or renews a batch. The listener must
-     * be cheap.
+     * Sets the listener that is called whenever a holder pops, or takes or renews a batch. The listener must be cheap and
+     * thread-safe.
      */
     void onHeld(Consumer<Holder> newListener) {
         listener = newListener;

@@ -118,7 +118,7 @@ final class HolderMonitor implements DeadlineScheduler.Source {
         outages.leaderLost(uptimeMs.getAsLong());
     }
 
-    /** Marks a consumer that has just received messages as alive, whether or not it is a member of its group. */
+    /** Marks a consumer that pops or receives messages as alive, whether or not it is a member of its group. */
     private void onHeld(Holder holder) {
         markPresent(holder);
         if (isLeader.getAsBoolean()) {

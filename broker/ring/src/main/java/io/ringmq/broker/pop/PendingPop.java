@@ -8,5 +8,18 @@ import io.ringmq.broker.filter.MessageFilter;
  * A validated pop that has no outcome yet.
  *
  * @param deadlineMs the end of its wait for messages, by {@link PopClock#monotonicMs}
+ * @param turnDeadlineMs the end of its wait for a quota, by the same clock
+ * @param hasTurn whether it has just waited for its turn within a quota
  */
-record PendingPop(Call call, PopRequest request, Outcome<PopResult> outcome, MessageFilter filter, long deadlineMs) {}
+record PendingPop(
+        Call call,
+        PopRequest request,
+        Outcome<PopResult> outcome,
+        MessageFilter filter,
+        long deadlineMs,
+        long turnDeadlineMs,
+        boolean hasTurn) {
+    PendingPop withTurn(boolean isTurn) {
+        return new PendingPop(call, request, outcome, filter, deadlineMs, turnDeadlineMs, isTurn);
+    }
+}

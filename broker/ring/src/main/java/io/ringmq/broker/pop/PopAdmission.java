@@ -7,6 +7,7 @@ import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.filter.MessageFilter;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.remoting.message.TopicNames;
 
 /**
@@ -43,7 +44,9 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
         if (!request.inOrder() && !TopicNames.isRetry(request.topic())) {
             handover.popping(request.group());
         }
-        service.serve(new PendingPop(call, request, outcome, filter, times.monotonicMs() + holdMs));
+        long nowMs = times.monotonicMs();
+        long turnDeadlineMs = nowMs + Math.max(holdMs, Throttle.maxDelayMs(call));
+        service.serve(new PendingPop(call, request, outcome, filter, nowMs + holdMs, turnDeadlineMs, false));
     }
 
     private void check(PopRequest request) {

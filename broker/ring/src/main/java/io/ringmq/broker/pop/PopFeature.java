@@ -80,6 +80,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         PopService service = new PopService(
                 proposals,
                 ring.rights(),
+                ring.throttle(),
                 checks,
                 budgets,
                 pops,

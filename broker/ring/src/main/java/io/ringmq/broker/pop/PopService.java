@@ -1,7 +1,7 @@
 package io.ringmq.broker.pop;
 
 import io.ringmq.broker.budget.Budget;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
@@ -10,6 +10,7 @@ import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.pop.PopResult.Empty;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.store.record.ProposedRecord;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ final class PopService {
 
     private final Proposals proposals;
     private final TopicRights rights;
+    private final Throttle throttle;
     private final PopChecks checks;
     private final PopBudgets budgets;
     private final PopView pops;
@@ -73,6 +76,7 @@ final class PopService {
     PopService(
             Proposals proposals,
             TopicRights rights,
+            Throttle throttle,
             PopChecks checks,
             PopBudgets budgets,
             PopView pops,
@@ -85,6 +89,7 @@ final class PopService {
             ClientWorkers workers) {
         this.proposals = proposals;
         this.rights = rights;
+        this.throttle = throttle;
         this.checks = checks;
         this.budgets = budgets;
         this.pops = pops;
@@ -98,6 +103,7 @@ final class PopService {
     }
 
     void serve(PendingPop pop) {
+        replays.holders().onPop(pop.request());
         List<ProposedRecord> start =
                 selector.start(pop.request(), ends -> budgets.ofOffsets(Budget.payer(pop.call()), ends));
         if (start.isEmpty()) {
@@ -119,9 +125,14 @@ final class PopService {
             pop.outcome().done(Empty.NO_MATCH);
             return;
         }
-        List<PopSelection> chosen = choose(pop, maxBytes);
+        Throttle.Outflow quotas = throttle.outflow(
+                pop.call(), pop.request().group(), pop.request().topic());
+        int maxMessages = pop.request().maxMessages();
+        List<PopSelection> chosen = quotas == null
+                ? choose(pop, maxMessages, maxBytes)
+                : choose(pop, Math.min(maxMessages, quotas.maxMessages()), Math.min(maxBytes, quotas.maxBytes()));
         if (chosen.isEmpty()) {
-            waitOrRespond(pop);
+            waitOrRespond(pop.hasTurn() ? pop.withTurn(false) : pop);
             return;
         }
         long popTimeMs = popTimeMs(chosen);
@@ -132,11 +143,31 @@ final class PopService {
             onMemoryExhausted(pop, attemptNumber, bytes, maxBytes);
             return;
         }
+        int messages = quotas == null
+                ? 0
+                : chosen.stream().mapToInt(each -> each.entries().size()).sum();
+        if (quotas != null && messages > 0 && !quotas.tryDeliver(messages, bytes, pop.hasTurn())) {
+            callback.release();
+            awaitTurn(pop, quotas, messages, bytes);
+            return;
+        }
         try {
             proposals.propose(records(pop, chosen, popTimeMs), callback);
         } catch (RuntimeException e) {
             callback.release();
             throw e;
+        }
+    }
+
+    /** Holds a pop that is over a quota. It has taken no message, and selects again when its turn has come. */
+    private void awaitTurn(PendingPop pop, Throttle.Outflow quotas, int messages, int bytes) {
+        long remainingMs = pop.turnDeadlineMs() - times.monotonicMs();
+        Runnable giveUp = () -> pop.outcome().done(pop.request().waitMs() <= 0 ? Empty.NO_MATCH : Empty.TIMED_OUT);
+        Consumer<Boolean> retry = isTurn -> runGuarded(pop, () -> resume(pop.withTurn(isTurn)));
+        if (remainingMs <= 0) {
+            giveUp.run();
+        } else if (!quotas.await(messages, bytes, remainingMs, retry, giveUp)) {
+            pop.outcome().refused(FULL);
         }
     }
 
@@ -149,8 +180,8 @@ final class PopService {
      * its invisible time would run during the wait.
      */
     private void onMemoryExhausted(PendingPop pop, int attemptNumber, int bytes, int maxBytes) {
-        if (bytes > Call.SHORT_RESPONSE_BYTES && maxBytes > Call.SHORT_RESPONSE_BYTES) {
-            attempt(pop, attemptNumber + 1, Call.SHORT_RESPONSE_BYTES);
+        if (bytes > CallMemory.SHORT_RESPONSE_BYTES && maxBytes > CallMemory.SHORT_RESPONSE_BYTES) {
+            attempt(pop, attemptNumber + 1, CallMemory.SHORT_RESPONSE_BYTES);
             return;
         }
         if (!pop.call().mayWait()) {
@@ -211,10 +242,10 @@ final class PopService {
      * Selects messages, and claims their queues until they are released. A queue that fails is skipped, and its failure
      * is thrown only if nothing is selected.
      */
-    private List<PopSelection> choose(PendingPop pop, int maxBytes) {
+    private List<PopSelection> choose(PendingPop pop, int maxMessages, int maxBytes) {
         PopRequest request = pop.request();
         List<PopSelection> chosen = new ArrayList<>();
-        int remainingMessages = request.maxMessages();
+        int remainingMessages = maxMessages;
         int remainingBytes = maxBytes;
         budgets.requireShare(Budget.payer(pop.call()), request.group());
         RuntimeException failure = null;
@@ -224,9 +255,7 @@ final class PopService {
             }
             try {
                 PopSelection selection = choose(queue, pop, remainingMessages, remainingBytes);
-                if (selection != null
-                        && remainingMessages < request.maxMessages()
-                        && selection.bytes() > remainingBytes) {
+                if (selection != null && remainingMessages < maxMessages && selection.bytes() > remainingBytes) {
                     claimedQueues.remove(queue); // A large message is delivered on its own, by another pop.
                     wakeIfMore(request.group(), request.topic(), List.of(queue));
                     break;

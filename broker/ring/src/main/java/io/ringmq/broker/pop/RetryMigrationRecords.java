@@ -104,7 +104,10 @@ final class RetryMigrationRecords {
      */
     private long from(GroupQueue queue, long expected) {
         long next = expected >= 0 ? expected : view.nextOffset(queue.group(), queue.topic(), queue.queueId());
-        return Math.max(next, view.minOffset(queue.topic(), queue.queueId()));
+        // A pull consumer that outlives the deletion of its group may commit an offset of the former retry topic.
+        boolean isStale = !PopTopics.isRetry(queue.group(), queue.topic())
+                && next > view.maxOffset(queue.topic(), queue.queueId());
+        return Math.max(isStale ? 0 : next, view.minOffset(queue.topic(), queue.queueId()));
     }
 
     private List<QueueEntry> entries(GroupQueue queue, long from) {

@@ -12,14 +12,11 @@ import io.ringmq.broker.group.Subscription;
 import io.ringmq.broker.message.FencedRetries;
 import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.GroupConfig;
-import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.TopicResolver;
-import io.ringmq.raft.RaftGroup;
 
 /** Validates a pull and determines its filter. The checks run in the same order as in stock brokers. */
 final class PullChecks {
-    private final RaftGroup raft;
     private final CatalogView catalog;
     private final TopicResolver topics;
     private final ConsumerGroups groups;
@@ -27,13 +24,11 @@ final class PullChecks {
     private final FencedRetries fenced;
 
     PullChecks(
-            RaftGroup raft,
             CatalogView catalog,
             TopicResolver topics,
             ConsumerGroups groups,
             FilterCompiler filters,
             FencedRetries fenced) {
-        this.raft = raft;
         this.catalog = catalog;
         this.topics = topics;
         this.groups = groups;
@@ -59,7 +54,6 @@ final class PullChecks {
     private GroupConfig requireGroup(String name) {
         GroupConfig group = topics.group(name);
         if (group == null) {
-            requireCurrentState("group " + name);
             throw new RefusedException(
                     Reason.UNKNOWN_GROUP,
                     "subscription group [" + name
@@ -75,7 +69,6 @@ final class PullChecks {
     private void requireTopic(PullRequest pull) {
         TopicConfig topic = catalog.topic(pull.topic());
         if (topic == null) {
-            requireCurrentState("topic " + pull.topic());
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC, "topic[" + pull.topic() + "] not exist, apply first please!");
         }
@@ -88,19 +81,6 @@ final class PullChecks {
                     Reason.UNKNOWN_QUEUE,
                     "queueId[" + pull.queueId() + "] or offset " + pull.offset() + " is illegal, topic[" + pull.topic()
                             + "] has " + topic.readQueues() + " read queues, offsets start at 0");
-        }
-    }
-
-    /**
-     * Refuses temporarily unless this replica has applied the first entry of its current leader. A replica that has lost
-     * its disk or was removed lacks names that the ring has, and clients give up when they hear that a name is unknown.
-     */
-    private void requireCurrentState(String unknown) {
-        LeaderAddress announced = catalog.leaderAddress();
-        if (!raft.isLeader() && (raft.leader() == null || announced == null || announced.term() != raft.term())) {
-            throw new RefusedException(
-                    Reason.UNAVAILABLE,
-                    "this replica does not know " + unknown + ", and is not up to date; try again, or ask the leader");
         }
     }
 

@@ -2,10 +2,10 @@ package io.ringmq.broker.pull;
 
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.Operation;
+import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusalCodec;
-import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.config.Zones;
@@ -79,17 +79,11 @@ public final class PullFeature implements Feature.ArrivalListener {
         timer = runtime.timer();
         pulls = new PullOperation(
                 proposals,
-                new PullChecks(
-                        ring.group(),
-                        view,
-                        ring.topics(),
-                        membership.consumers(),
-                        filters,
-                        new FencedRetries(view, stored)),
+                new PullChecks(view, ring.topics(), membership.consumers(), filters, new FencedRetries(view, stored)),
                 new PullProgress(proposals, view, commits),
                 new QueueScanner(view, stored, limits, traffic),
                 new PullOperation.Settings(
-                        waiting, limits.maxHoldMs(), forwarder.isBehindOneAddress(), replicas::serves),
+                        waiting, limits.maxHoldMs(), forwarder.isBehindOneAddress(), replicas::serves, ring.throttle()),
                 runtime);
         standbyQueue = new StandbyQueueResolver(view);
         hint = new ReplicaHint(
@@ -136,24 +130,22 @@ public final class PullFeature implements Feature.ArrivalListener {
             replicas.pulledFrom(zone);
         }
         Consumer<PullResult> reply = pulled -> reply(request, responder, zone, pull, pulled);
-        try {
-            pulls.run(call, pull, byZone, call.replying(reply));
-        } catch (RefusedException e) {
+        Outcome<PullResult> outcome = call.replying(reply);
+        pulls.run(call, pull, byZone, outcome, refusal -> {
+            Reason reason = refusal.reason();
+            // The leader may have received the heartbeat that this node lacks.
+            boolean lacksHeartbeat = reason == Reason.UNKNOWN_SUBSCRIPTION || reason == Reason.STALE_SUBSCRIPTION;
             if (byZone && !replicas.serves() && !proposals.isLeader()) {
                 // This replica may be stale, and a refusal cannot suggest another replica.
                 PullResult unknown =
                         new PullResult(NextAction.ASK_LEADER, QueueReadResult.unknownAt(pull.offset()), null);
                 timer.after(PullOperation.REDIRECT_HOLD_MS, () -> reply.accept(unknown));
-                return;
+            } else if (lacksHeartbeat && !proposals.isLeader() && !LeaderFields.isRedirectable(request)) {
+                forwarder.forwardNow(request, responder);
+            } else {
+                outcome.refused(refusal);
             }
-            Reason reason = e.refusal().reason();
-            // The leader may have received the heartbeat that this node lacks.
-            boolean lacksHeartbeat = reason == Reason.UNKNOWN_SUBSCRIPTION || reason == Reason.STALE_SUBSCRIPTION;
-            if (!lacksHeartbeat || proposals.isLeader() || LeaderFields.isRedirectable(request)) {
-                throw e;
-            }
-            forwarder.forwardNow(request, responder);
-        }
+        });
     }
 
     /**
@@ -198,11 +190,13 @@ public final class PullFeature implements Feature.ArrivalListener {
         if (pulled.nextAction() == NextAction.ASK_LEADER) {
             // After a restore. The client may take this node for the leader, and would then ignore a suggestion.
             boolean isUnconfirmed = zone.isEmpty() && found.status() == QueueReadResult.Status.BEYOND_END;
-            if (!LeaderFields.isRedirectable(request) && (isUnconfirmed || forwarder.isBehindOneAddress())) {
+            boolean isRedirectable = LeaderFields.isRedirectable(request);
+            if (!isRedirectable && (isUnconfirmed || forwarder.isBehindOneAddress())) {
                 forwarder.forwardNow(request, responder);
                 return;
             }
-            Refusal notLeading = isUnconfirmed ? proposals.notLeading() : null;
+            // The SDK follows only the suggestions for its zone.
+            Refusal notLeading = isRedirectable && zone.isEmpty() ? proposals.notLeading() : null;
             if (notLeading != null) {
                 responder.reply(RefusalCodec.toResponse(request, notLeading));
                 return;

@@ -1,6 +1,7 @@
 package io.ringmq.broker.pull;
 
 import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.ClientWorkers;
 import io.ringmq.broker.call.Operation;
@@ -13,13 +14,18 @@ import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.pull.PullResult.NextAction;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import java.time.Clock;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +38,7 @@ import org.slf4j.LoggerFactory;
  *  messages that match                       MESSAGES                           after the last one
  *  messages, none matches                    AGAIN                              after the scanned ones
  *  messages, but no memory for the response  held, and then MESSAGES or AGAIN   with AGAIN: unchanged
+ *  messages, but over a quota                held, and then MESSAGES or AGAIN   with AGAIN: unchanged
  *  the end of the queue                      NOTHING, or held                   the end
  *  messages to the end, none matches         AGAIN, a second after the first    the end
  *  beyond the end, on a follower             NOTHING, or held                   unchanged
@@ -70,6 +77,13 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
      */
     private static final long MAX_SKIPPED_AGE_MS = 1_000;
 
+    /**
+     * The refusals after which clients give up. A follower passes a read barrier first, because it may be replaying the log
+     * from long ago, as after the loss of its disk.
+     */
+    private static final Set<Reason> FINAL_FOR_CLIENTS =
+            EnumSet.of(Reason.UNKNOWN_TOPIC, Reason.UNKNOWN_GROUP, Reason.UNKNOWN_QUEUE, Reason.FORBIDDEN);
+
     private final Proposals proposals;
     private final PullChecks checks;
     private final PullProgress progress;
@@ -87,7 +101,11 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
      * @param servesZone see {@link ZoneReplicas#serves}
      */
     record Settings(
-            WaitingRequests.Bounds waiting, long maxHoldMs, boolean behindOneAddress, BooleanSupplier servesZone) {}
+            WaitingRequests.Bounds waiting,
+            long maxHoldMs,
+            boolean behindOneAddress,
+            BooleanSupplier servesZone,
+            Throttle throttle) {}
 
     PullOperation(
             Proposals proposals,
@@ -109,15 +127,47 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
 
     @Override
     public void run(Call call, PullRequest request, Outcome<PullResult> outcome) {
-        run(call, request, false, outcome);
+        run(call, request, false, outcome, outcome::refused);
     }
 
     /**
      * Runs a pull.
      *
      * @param byZone whether the consumer is directed to replicas by its zone
+     * @param refuse receives the refusal of a pull that does not pass its checks
      */
-    void run(Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome) {
+    void run(Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome, Consumer<Refusal> refuse) {
+        try {
+            start(call, request, byZone, outcome);
+        } catch (RefusedException e) {
+            boolean goesToLeader = byZone && !settings.servesZone.getAsBoolean();
+            if (proposals.isLeader()
+                    || goesToLeader
+                    || !FINAL_FOR_CLIENTS.contains(e.refusal().reason())) {
+                refuse.accept(e.refusal());
+                return;
+            }
+            Refusal uncertain = new Refusal(
+                    Reason.UNAVAILABLE,
+                    "this replica cannot serve the pull, and may not be up to date; try again, or ask the leader");
+            proposals.afterBarrier(
+                    () -> workers.resume(call, () -> startAfterBarrier(call, request, byZone, outcome, refuse)),
+                    () -> workers.resume(call, () -> refuse.accept(uncertain)));
+        }
+    }
+
+    private void startAfterBarrier(
+            Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome, Consumer<Refusal> refuse) {
+        try {
+            start(call, request, byZone, outcome);
+        } catch (RefusedException e) {
+            refuse.accept(e.refusal());
+        } catch (RuntimeException e) {
+            refuse.accept(failure(request, e));
+        }
+    }
+
+    private void start(Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome) {
         MessageFilter filter = checks.filter(request, call.client());
         progress.commit(call, request);
         Pull pull = new Pull(call, request, filter, byZone, outcome);
@@ -126,6 +176,11 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         } else {
             pull.attempt(request.offset());
         }
+    }
+
+    private static Refusal failure(PullRequest request, RuntimeException cause) {
+        LOG.error("pull of {} failed", request.queue(), cause);
+        return new Refusal(Reason.FAILED, "the broker failed on this pull: " + cause);
     }
 
     /** Wakes the pulls that wait for an offset below {@code maxOffset}. */
@@ -157,6 +212,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         private final Outcome<PullResult> outcome;
         private boolean hasTriedToCatchUp;
         private boolean endUncertain;
+        private boolean hasTurn;
         private long reportSkippedByMs = Long.MAX_VALUE;
 
         Pull(Call call, PullRequest request, MessageFilter filter, boolean byZone, Outcome<PullResult> outcome) {
@@ -225,7 +281,28 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         }
 
         private QueueReadResult find(long fromOffset, int maxBytes) {
-            return reader.read(request, filter, fromOffset, maxBytes);
+            Throttle.Outflow quotas = quotas();
+            PullRequest limited = quotas == null ? request : request.limitedTo(quotas.maxMessages(), quotas.maxBytes());
+            return reader.read(limited, filter, fromOffset, maxBytes);
+        }
+
+        private Throttle.@Nullable Outflow quotas() {
+            return settings.throttle.outflow(call, request.group(), request.topic());
+        }
+
+        /** Holds a pull that is over a quota. If its time is up, the result is AGAIN, because the queue has not ended. */
+        private void awaitTurn(Throttle.Outflow quotas, QueueReadResult found, long fromOffset) {
+            long remainingMs = startMs + Math.max(holdMs, Throttle.maxDelayMs(call)) - clock.millis();
+
+            Consumer<Boolean> retry = isTurn -> runGuarded(() -> {
+                hasTurn = isTurn;
+                attempt(fromOffset);
+            });
+            if (remainingMs <= 0) {
+                respond(NextAction.AGAIN, found.withoutMessages(fromOffset));
+            } else if (!quotas.await(found.entries().size(), found.bytes(), remainingMs, retry, () -> {})) {
+                refuseToHold();
+            }
         }
 
         private void read(long fromOffset, int maxBytes) {
@@ -340,10 +417,10 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
                 return;
             }
             int bytes = found.bytes();
-            if (bytes > Call.SHORT_RESPONSE_BYTES
-                    && found.entries().get(0).sizeBytes() <= Call.SHORT_RESPONSE_BYTES
-                    && call.reserve(Call.SHORT_RESPONSE_BYTES)) {
-                read(fromOffset, Call.SHORT_RESPONSE_BYTES);
+            if (bytes > CallMemory.SHORT_RESPONSE_BYTES
+                    && found.entries().get(0).sizeBytes() <= CallMemory.SHORT_RESPONSE_BYTES
+                    && call.reserve(CallMemory.SHORT_RESPONSE_BYTES)) {
+                read(fromOffset, CallMemory.SHORT_RESPONSE_BYTES);
                 return;
             }
             if (!call.mayWait()) {
@@ -363,6 +440,11 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         }
 
         private void respondWithMessages(QueueReadResult found, long fromOffset, int maxBytes) {
+            Throttle.Outflow quotas = quotas();
+            if (quotas != null && !quotas.tryDeliver(found.entries().size(), found.bytes(), hasTurn)) {
+                awaitTurn(quotas, found, fromOffset);
+                return;
+            }
             try (PooledBody memory = found.body() == null ? new PooledBody(maxBytes) : null) {
                 outcome.done(new PullResult(
                         NextAction.MESSAGES, withOpenEndIfUncertain(reader.deliver(request, found, memory)), memory));
@@ -391,8 +473,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             } catch (RefusedException e) {
                 fail(e.refusal());
             } catch (RuntimeException e) {
-                LOG.error("pull of {} failed", request.queue(), e);
-                fail(new Refusal(Reason.FAILED, "the broker failed on this pull: " + e));
+                fail(failure(request, e));
             }
         }
 

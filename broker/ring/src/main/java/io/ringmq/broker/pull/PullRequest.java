@@ -27,6 +27,12 @@ public record PullRequest(
      */
     public record Filter(@Nullable String type, @Nullable String expression, long version) {}
 
+    /** Returns this request with limits that are at most the given ones. */
+    PullRequest limitedTo(int maxMessages, int maxBytes) {
+        Size limited = new Size(Math.min(size.maxMessages, maxMessages), Math.min(size.maxBytes, maxBytes), size.exact);
+        return new PullRequest(group, queue, offset, limited, filter, holdMs, commitOffset);
+    }
+
     String topic() {
         return queue.topic();
     }

@@ -131,8 +131,8 @@ final class QueueScanner {
      * its group's committed offset, or else at the first message.
      */
     private long resumeOffset(PullRequest request, long minOffset, long maxOffset) {
-        long committed = view.committedOffset(request.group(), request.topic(), request.queueId());
-        return committed >= minOffset && committed <= maxOffset ? committed : minOffset;
+        long next = view.nextOffset(request.group(), request.topic(), request.queueId());
+        return next >= minOffset && next <= maxOffset ? next : minOffset;
     }
 
     private static QueueReadResult emptyResult(Status status, long nextOffset, long minOffset, long maxOffset) {

@@ -116,7 +116,7 @@ final class NameserverSession {
 
     /** Sends the next request, and returns whether another must follow. */
     private CompletableFuture<Boolean> request() {
-        if (!requests.isVoter()) {
+        if (!requests.isVoter() || requests.isRetired()) {
             feed.restart();
             setShortfall(null);
             return send(requests.unregistration()).thenApply(response -> {
@@ -167,7 +167,7 @@ final class NameserverSession {
     private boolean onResponse(long term, Portion portion, Command response) {
         requireSuccess(response);
         requireRegistered(term, response);
-        setSharedAddress(RegistrationFields.sameAddress(response));
+        setSharedAddress(sharedAddress(response));
         checkRingAddress(RegistrationFields.ringAddress(response));
         Acceptance taken = Acceptance.of(response);
         supportsParts = taken != null;
@@ -211,11 +211,20 @@ final class NameserverSession {
         shortfall = reason;
     }
 
-    private void setSharedAddress(@Nullable String otherNode) {
-        String reason = otherNode == null
+    private @Nullable String sharedAddress(Command response) {
+        String otherNode = RegistrationFields.sameAddress(response);
+        if (otherNode != null) {
+            return "the node " + otherNode + " registers the same address, " + requests.clientAddress()
+                    + ", so clients reach only one of the two; give each node an advertisedAddress of its own";
+        }
+        String otherReplica = RegistrationFields.sameExternalAddress(response);
+        return otherReplica == null
                 ? null
-                : "the node " + otherNode + " registers the same address, " + requests.clientAddress()
-                        + ", so clients reach only one of the two; give each node an advertisedAddress of its own";
+                : "the replica at " + otherReplica + " registers the same external address, so external clients reach"
+                        + " only one of the two; give each node an externalAddress of its own";
+    }
+
+    private void setSharedAddress(@Nullable String reason) {
         if (reason != null && sharedAddress == null) {
             LOG.warn("ring {}: {}", requests.ringName(), reason);
         }

@@ -10,6 +10,7 @@ import io.ringmq.remoting.body.BrokerBodies.RegisterBrokerBody;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
 import io.ringmq.remoting.cluster.RingFlags;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.NameserverHeaders.RegisterBrokerHeader;
 import io.ringmq.remoting.header.NameserverHeaders.UnregisterBrokerHeader;
@@ -67,6 +68,10 @@ final class RegistrationRequests {
         return Objects.requireNonNullElse(identity.ringAddress(), "");
     }
 
+    boolean isRetired() {
+        return RingStage.of(catalog.changedSettings()) == RingStage.RETIRED;
+    }
+
     boolean isVoter() {
         return group.membership().voters().contains(group.self());
     }
@@ -117,7 +122,8 @@ final class RegistrationRequests {
                         false,
                         crc(body)));
         Command named = RegistrationFields.ofNode(
-                LeaderFields.lendingLastQueue(request), group.self().toString());
+                identity.external().into(LeaderFields.lendingLastQueue(request)),
+                group.self().toString());
         return RegistrationFields.withRingAddress(portion.part().into(named), ringAddress())
                 .withBody(body);
     }

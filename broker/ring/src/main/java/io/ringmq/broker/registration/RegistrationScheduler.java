@@ -1,6 +1,7 @@
 package io.ringmq.broker.registration;
 
 import io.ringmq.broker.time.Timer;
+import io.ringmq.remoting.transport.Timeouts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -18,8 +19,12 @@ final class RegistrationScheduler {
     private static final long SOON_MS = 20;
     private static final long RETRY_MS = 1_000;
 
+    /** A connection to a lost host stays open, even when another host has taken over its address. */
+    private static final int TIMEOUTS_PER_CONNECTION = 3;
+
     private final String address;
     private final Supplier<CompletableFuture<Void>> register;
+    private final Runnable disconnect;
     private final Timer timer;
     private Timer.@Nullable Timeout next;
     /** Completes when the registration in flight ends. */
@@ -38,12 +43,22 @@ final class RegistrationScheduler {
 
     private boolean stopped;
     private boolean refused;
+    private int timeoutsInARow;
+
+    /**
+     * True if the connection was replaced since the last success. A nameserver that was frozen may read the old
+     * connection last, and drop this replica at its end, so one more registration follows.
+     */
+    private boolean disconnected;
+
     /** The reason why the last registration failed, or null if it succeeded. */
     private @Nullable String failing;
 
-    RegistrationScheduler(String address, Supplier<CompletableFuture<Void>> register, Timer timer) {
+    RegistrationScheduler(
+            String address, Supplier<CompletableFuture<Void>> register, Runnable disconnect, Timer timer) {
         this.address = address;
         this.register = register;
+        this.disconnect = disconnect;
         this.timer = timer;
     }
 
@@ -108,6 +123,7 @@ final class RegistrationScheduler {
     private void onResponse(@Nullable Throwable failure) {
         boolean registered = failure == null;
         boolean repeat;
+        boolean silent;
         CompletableFuture<Void> done;
         synchronized (this) {
             done = current;
@@ -115,9 +131,19 @@ final class RegistrationScheduler {
             repeat = again;
             report(failure instanceof CompletionException ? failure.getCause() : failure);
             if (!repeat && !soonScheduled) {
-                schedule(!registered ? RETRY_MS : outdated ? SOON_MS : INTERVAL_MS);
+                schedule(!registered ? RETRY_MS : outdated ? SOON_MS : disconnected ? RETRY_MS : INTERVAL_MS);
+                disconnected &= !registered || outdated;
             }
             outdated = false;
+            timeoutsInARow = Timeouts.isTimeout(failure) ? timeoutsInARow + 1 : 0;
+            silent = timeoutsInARow == TIMEOUTS_PER_CONNECTION;
+            if (silent) {
+                timeoutsInARow = 0;
+                disconnected = true;
+            }
+        }
+        if (silent) {
+            disconnect.run();
         }
         done.complete(null);
         if (repeat) {

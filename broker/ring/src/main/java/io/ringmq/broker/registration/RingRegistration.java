@@ -32,14 +32,17 @@ public final class RingRegistration implements RouteAnnouncer {
     private final List<RegistrationScheduler> schedulers = new ArrayList<>();
 
     private volatile boolean started;
+    private volatile boolean retired;
 
     public RingRegistration(RingIdentity identity, RaftGroup group, CatalogView catalog, RingRuntime runtime) {
         this.requests = new RegistrationRequests(identity, group, catalog, runtime.clock());
+        this.retired = requests.isRetired();
         this.timer = runtime.timer();
         for (String address : runtime.nameservers().addresses()) {
             NameserverSession session = new NameserverSession(address, requests, new TopicFeed(catalog), runtime);
             sessions.add(session);
-            schedulers.add(new RegistrationScheduler(address, session::register, timer));
+            schedulers.add(new RegistrationScheduler(
+                    address, session::register, () -> runtime.nameservers().disconnect(address), timer));
         }
     }
 
@@ -95,6 +98,14 @@ public final class RingRegistration implements RouteAnnouncer {
     /** Registers the changed topics soon. Changes in quick succession are sent together. */
     public void topicsChanged() {
         registerSoon();
+    }
+
+    /** Leaves the routes soon if the ring was retired, and returns to them if it was opened again. */
+    public void settingsChanged() {
+        if (retired != requests.isRetired()) {
+            retired = !retired;
+            registerSoon();
+        }
     }
 
     /**

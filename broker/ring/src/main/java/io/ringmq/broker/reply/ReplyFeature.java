@@ -5,6 +5,7 @@ import io.ringmq.broker.cluster.MemberAddresses;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.message.TraceFields;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -27,6 +28,7 @@ public final class ReplyFeature implements Feature {
             RingView view,
             GroupMembers membership,
             MemberAddresses members,
+            Throttle throttle,
             RingRuntime runtime) {
         reply = TraceFields.withTraceFields(new ReplyHandler(
                 membership,
@@ -34,6 +36,7 @@ public final class ReplyFeature implements Feature {
                 new ClusterNodes(identity, runtime.nameservers(), runtime.peers(), runtime.monotonicClock())
                         .at(members)
                         .fanOut(),
+                throttle,
                 new ReplyHandler.Options(limits, identity.clientAddress(), runtime.clock())));
         requesters = new RequesterTrackingWire(membership);
     }

@@ -1,10 +1,13 @@
 package io.ringmq.broker.reply;
 
 import io.ringmq.broker.call.ClientEndpoint.Response;
+import io.ringmq.broker.call.Outcome;
+import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.cluster.FanOut;
 import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.message.BrokerProperties;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.CatalogView;
 import io.ringmq.remoting.header.LeaderFields;
@@ -21,6 +24,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,7 @@ public final class ReplyHandler implements RequestHandler {
     private final GroupMembers clients;
     private final CatalogView catalog;
     private final FanOut otherNodes;
+    private final Throttle throttle;
     private final Options options;
 
     /**
@@ -52,7 +57,9 @@ public final class ReplyHandler implements RequestHandler {
      */
     public record Options(SendLimits limits, String storeHost, Clock clock) {}
 
-    public ReplyHandler(GroupMembers clients, CatalogView catalog, FanOut otherNodes, Options options) {
+    public ReplyHandler(
+            GroupMembers clients, CatalogView catalog, FanOut otherNodes, Throttle throttle, Options options) {
+        this.throttle = throttle;
         this.clients = clients;
         this.catalog = catalog;
         this.otherNodes = otherNodes;
@@ -70,7 +77,15 @@ public final class ReplyHandler implements RequestHandler {
                     "reply message properties[" + PropertyNames.REPLY_TO_CLIENT
                             + "] is null: make the reply of the request message");
         }
-        new Delivery(request, responder, header, clientId).start();
+        RemotingCall call = new RemotingCall(request, responder);
+        Outcome<Command> outcome = call.responding(response -> response);
+        if (throttle.isActive() && !LeaderFields.isRelayed(request)) {
+            long bytes = (long) request.body().remaining() + header.properties().length();
+            outcome = throttle.admit(call, List.of(new Throttle.Inflow(header.topic(), 1, bytes)), outcome);
+        }
+        if (outcome != null) {
+            new Delivery(call, outcome, header, clientId).start();
+        }
     }
 
     private void requireSendable(Command request, SendMessageHeader header) {
@@ -96,13 +111,15 @@ public final class ReplyHandler implements RequestHandler {
     private final class Delivery {
         private final Command request;
         private final Responder responder;
+        private final Outcome<Command> outcome;
         private final SendMessageHeader header;
         private final String clientId;
         private final AtomicBoolean responded = new AtomicBoolean();
 
-        Delivery(Command request, Responder responder, SendMessageHeader header, String clientId) {
-            this.request = request;
-            this.responder = responder;
+        Delivery(RemotingCall call, Outcome<Command> outcome, SendMessageHeader header, String clientId) {
+            request = call.request();
+            responder = call.responder();
+            this.outcome = outcome;
             this.header = header;
             this.clientId = clientId;
         }
@@ -145,7 +162,7 @@ public final class ReplyHandler implements RequestHandler {
 
         private void respond(Command response) {
             if (responded.compareAndSet(false, true)) {
-                responder.reply(response);
+                outcome.done(response);
             }
         }
 

@@ -13,13 +13,15 @@ import java.util.Map;
  * @param oldestPendingOffset the physical offset from which messages are still waiting for delivery; only forced cleaning
  *     deletes them
  * @param changes the ring's overrides of the settings
+ * @param backup the part of the log that has not been uploaded
  */
 record LogContents(
         String ring,
         List<LogSegment> segments,
         long deletableBefore,
         long oldestPendingOffset,
-        Map<String, String> changes) {
+        Map<String, String> changes,
+        BackupHold backup) {
     /** Returns the segments that may be deleted, lowest first. The active segment is never among them. */
     List<LogSegment> deletable() {
         return segments.stream()
@@ -40,7 +42,7 @@ record LogContents(
                 dated.set(i, new LogSegment(segment.baseOffset(), segment.endOffset(), segment.sizeBytes(), nextMs));
             }
         }
-        return new LogContents(ring, dated, deletableBefore, oldestPendingOffset, changes);
+        return new LogContents(ring, dated, deletableBefore, oldestPendingOffset, changes, backup);
     }
 
     /** Returns whether a full segment is kept only because Raft or a copy in progress may still need it. */

@@ -26,7 +26,8 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>The first segment with a message that is waiting for delivery, and all later ones, are deleted only by the last
- * rule and only after all others.
+ * rule and only after all others. Segments that a backup has not uploaded are kept. If gaps are allowed, the last rule
+ * deletes them after those that are uploaded and before those with waiting messages.
  */
 final class RetentionRules {
     private final RetentionSettings settings;
@@ -65,6 +66,7 @@ final class RetentionRules {
             oversized(rest, ringSettings, deletions);
             remaining.add(rest);
         }
+        forced(remaining, Remaining::hasUnneededSegment, missingBytes(disk, deletions), deletions);
         forced(remaining, Remaining::hasDeliveredSegment, missingBytes(disk, deletions), deletions);
         forced(remaining, Remaining::hasMore, missingBytes(disk, deletions), deletions);
         return deletions;
@@ -89,13 +91,13 @@ final class RetentionRules {
         }
         long keptFromMs = now.toInstant().toEpochMilli()
                 - Duration.ofHours(settings.reservedHours()).toMillis();
-        while (log.hasDeliveredSegment() && log.first().lastModifiedMs() < keptFromMs) {
+        while (log.hasUnneededSegment() && log.first().lastModifiedMs() < keptFromMs) {
             deletions.add(log.take(overUsedRatio ? Reason.AGE_AND_DISK : Reason.AGE));
         }
     }
 
     private static void oversized(Remaining log, RetentionSettings settings, List<Deletion> deletions) {
-        while (log.hasDeliveredSegment() && log.sizeBytes > settings.maxLogBytes()) {
+        while (log.hasUnneededSegment() && log.sizeBytes > settings.maxLogBytes()) {
             deletions.add(log.take(Reason.LOG_SIZE));
         }
     }
@@ -121,17 +123,28 @@ final class RetentionRules {
         private final String ring;
         private final Deque<LogSegment> deletable;
         private final long oldestPendingOffset;
+        private final BackupHold backup;
         private long sizeBytes;
 
         Remaining(LogContents log) {
             ring = log.ring();
             deletable = new ArrayDeque<>(log.deletable());
             oldestPendingOffset = log.oldestPendingOffset();
+            backup = log.backup();
             sizeBytes = log.sizeBytes();
         }
 
         boolean hasMore() {
-            return !deletable.isEmpty();
+            return !deletable.isEmpty() && (backup.allowsGaps() || isUploaded(first()));
+        }
+
+        private boolean isUploaded(LogSegment segment) {
+            return segment.endOffset() <= backup.fromOffset();
+        }
+
+        /** Returns whether there is a deletable segment, and neither a waiting message nor the backup needs the first. */
+        boolean hasUnneededSegment() {
+            return hasDeliveredSegment() && isUploaded(first());
         }
 
         /**

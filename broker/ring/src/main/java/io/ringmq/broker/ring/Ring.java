@@ -3,6 +3,8 @@ package io.ringmq.broker.ring;
 import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.access.SystemNameGuard;
 import io.ringmq.broker.admin.AdminAccess;
+import io.ringmq.broker.admin.Retirement;
+import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.RemotingEndpoint;
@@ -237,6 +239,11 @@ public final class Ring implements AutoCloseable {
             }
 
             @Override
+            public void settingsChanged() {
+                registration.settingsChanged();
+            }
+
+            @Override
             public void leaderAnnounced(LeaderAddress address) {
                 incarnations.settle();
             }
@@ -292,6 +299,11 @@ public final class Ring implements AutoCloseable {
         parts.shared().level().watch(listener);
     }
 
+    /** Returns whether the ring is retired. It then only replicates, so that every replica learns of that. */
+    public boolean isRetired() {
+        return Retirement.isRetired(group, view());
+    }
+
     public Readiness readiness() {
         return readiness;
     }
@@ -299,6 +311,10 @@ public final class Ring implements AutoCloseable {
     /** Returns the operation that commits steps on the leader, without checking rights. */
     public StepOperation steps() {
         return features.steps();
+    }
+
+    public BackupFeature backup() {
+        return features.backup();
     }
 
     public Budgets budgets() {

@@ -126,6 +126,11 @@ final class RingApplier implements LogApplier {
         }
 
         @Override
+        public void settingsChanged() {
+            listener.settingsChanged();
+        }
+
+        @Override
         public void leaderAnnounced(LeaderAddress address) {
             listener.leaderAnnounced(address);
         }

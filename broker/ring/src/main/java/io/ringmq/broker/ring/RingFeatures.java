@@ -7,6 +7,7 @@ import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.BrokerFeature;
 import io.ringmq.broker.admin.OperatorFeature;
+import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.budget.Capacity;
 import io.ringmq.broker.call.TopicRights;
@@ -46,6 +47,8 @@ import io.ringmq.broker.proposal.FeatureLevelGuard;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.pull.PullFeature;
 import io.ringmq.broker.pull.ZoneReplicas;
+import io.ringmq.broker.quota.QuotaFeature;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
@@ -111,6 +114,7 @@ final class RingFeatures {
     private final @Nullable RingGate gate;
     private final RingServices ring;
     private final StepOperation steps;
+    private final BackupFeature backup;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToNotify;
 
@@ -145,13 +149,7 @@ final class RingFeatures {
         records = new MessageRecords(
                 identity.address(), new StoreClock(runtime.clock(), proposals.clock()), settings.delayLevels(), view);
         membership = new GroupMembers(view, proposals.budgets(), runtime.monotonicClock(), runtime.timer());
-        commits = new OffsetCommits(
-                proposals,
-                view,
-                new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting),
-                topics,
-                new OffsetRelay(leader, toLeader, runtime.timer(), settings.offsets()),
-                runtime.timer());
+        commits = makeCommits(toLeader);
         traffic = TrafficStats.startingNow(
                 runtime.clock(),
                 runtime.monotonicClock(),
@@ -162,21 +160,32 @@ final class RingFeatures {
         AccessFeature access = makeAccess(admin == null ? null : admin.control());
         gate = access == null ? null : access.gate();
         TopicRights rights = gate == null ? TopicRights.ALL : gate.authorizer();
-        ring = new RingServices(identity, group, proposals, view, topics, stored, traffic, rights, forwarder, runtime);
+        ring = new RingServices(
+                identity, group, proposals, view, topics, stored, traffic, rights, makeThrottle(), forwarder, runtime);
         RowBudget rowBudget = new RowBudget(budgets(), parts.rows(), parts.waitingRows());
         timers = makeTimers(rowBudget);
         transactions = makeTransactions(rowBudget);
         replicasToNotify = forwarder.isBehindOneAddress() ? null : otherReplicas();
-        all = new ArrayList<>(List.of(makeClock()));
+        backup = new BackupFeature(group, view, proposals, runtime);
+        all = new ArrayList<>(List.of(makeClock(), backup));
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));
-        ReplyFeature replies = new ReplyFeature(
-                identity, settings.send(), view, membership, MemberAddresses.of(group, identity.ringName()), runtime);
+        ReplyFeature replies = makeReplies();
         SendFeature sends = makeSends(replies, rowBudget);
         steps = makeSteps(sends, rowBudget);
         addMessaging(replies, sends, zones);
         addTools(routes, verification, admin);
         parts.deletions().listen(this::forget);
+    }
+
+    private OffsetCommits makeCommits(Peers toLeader) {
+        return new OffsetCommits(
+                proposals,
+                view,
+                new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting),
+                topics,
+                new OffsetRelay(leader, toLeader, runtime.timer(), settings.offsets()),
+                runtime.timer());
     }
 
     private void forget(Set<String> deletedTopics, Set<String> deletedGroups) {
@@ -206,6 +215,26 @@ final class RingFeatures {
         view.watch(audit);
         CatalogBudgets costs = new CatalogBudgets(budgets(), view.sizes());
         return new TopicResolver(view, new CreationPolicy(identity, view, settings.autoCreation(), costs, audit));
+    }
+
+    private ReplyFeature makeReplies() {
+        return new ReplyFeature(
+                identity,
+                settings.send(),
+                view,
+                membership,
+                MemberAddresses.of(group, identity.ringName()),
+                ring.throttle(),
+                runtime);
+    }
+
+    private Throttle makeThrottle() {
+        return new Throttle(
+                parts.quotas(),
+                settings.polling().inTotal(),
+                runtime.monotonicClock(),
+                runtime.timer(),
+                runtime.workers());
     }
 
     private TimerFeature makeTimers(RowBudget rows) {
@@ -315,6 +344,7 @@ final class RingFeatures {
                 view,
                 routes,
                 settings.autoCreation(),
+                topics.creations(),
                 () -> ShownSettings.of(group, settings, view.changedSettings())));
         all.add(new StatisticsFeature(
                 identity,
@@ -323,6 +353,7 @@ final class RingFeatures {
                 traffic,
                 handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler),
                 runtime.clock()));
+        all.add(new QuotaFeature(proposals, parts.quotas(), ring.throttle()));
         all.add(new LookupFeature(ring, membership));
         all.add(new InspectFeature(
                 ring,
@@ -331,7 +362,7 @@ final class RingFeatures {
                 membership.consumers(),
                 this::counts,
                 settings.effective()));
-        all.add(new OperatorFeature(ring, verification, leader, admin));
+        all.add(new OperatorFeature(ring, verification, leader, admin, backup));
     }
 
     /** Returns the handlers of all features. */
@@ -361,6 +392,10 @@ final class RingFeatures {
         return steps;
     }
 
+    BackupFeature backup() {
+        return backup;
+    }
+
     TimerFeature timers() {
         return timers;
     }
@@ -386,6 +421,8 @@ final class RingFeatures {
                 parts.transactions(),
                 this::counts,
                 parts.rows().view(),
-                budgets());
+                budgets(),
+                ring.throttle(),
+                backup);
     }
 }

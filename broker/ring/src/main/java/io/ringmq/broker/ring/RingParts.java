@@ -5,6 +5,7 @@ import io.ringmq.broker.compaction.RowEntries;
 import io.ringmq.broker.compaction.RowStore;
 import io.ringmq.broker.lock.QueueLocks;
 import io.ringmq.broker.pop.PopState;
+import io.ringmq.broker.quota.QuotaTable;
 import io.ringmq.broker.send.DeduplicationState;
 import io.ringmq.broker.send.IdempotentProducers;
 import io.ringmq.broker.state.ApplyListener;
@@ -36,6 +37,7 @@ public record RingParts(
         QueueLocks locks,
         VerifyTrigger marks,
         UserTable users,
+        QuotaTable quotas,
         DeduplicationState sent,
         IdempotentProducers producers,
         RowStore rows,
@@ -71,6 +73,8 @@ public record RingParts(
         QueueLocks locks = QueueLocks.load(store, shared);
         VerifyTrigger marks = new VerifyTrigger();
         UserTable users = UserTable.load(store, shared::featureLevel);
+        QuotaTable quotas = QuotaTable.load(store, shared, users::has);
+        users.onDelete(quotas::userDeleted);
         DeduplicationState sent = DeduplicationState.load(store, shared);
         IdempotentProducers producers = IdempotentProducers.load(store);
         RowStore rows = RowStore.load(store, shared);
@@ -87,6 +91,7 @@ public record RingParts(
                 locks,
                 marks,
                 users,
+                quotas,
                 rows,
                 steps,
                 deletions);
@@ -99,6 +104,7 @@ public record RingParts(
                 locks,
                 marks,
                 users,
+                quotas,
                 sent,
                 producers,
                 rows,

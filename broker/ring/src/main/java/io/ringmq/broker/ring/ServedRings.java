@@ -51,6 +51,12 @@ public final class ServedRings {
         return rings.get(name);
     }
 
+    /** Returns whether this node hosts a ring that is retired. */
+    public boolean isRetired(String name) {
+        ServedRing hosted = rings.get(name);
+        return hosted != null && hosted.ring().isRetired();
+    }
+
     /** Returns the open rings, sorted by name. */
     public Collection<ServedRing> all() {
         return rings.values();

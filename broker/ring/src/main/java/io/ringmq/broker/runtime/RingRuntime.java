@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that the process provides to a ring. All are thread-safe and outlive the ring.
@@ -27,6 +28,7 @@ import java.util.random.RandomGenerator;
  * @param capacity the ring's share of heap and disk
  * @param nameservers the nameservers that the ring registers with
  * @param peers the client ports of the other replicas
+ * @param backup where the ring is backed up, or null
  */
 public record RingRuntime(
         Clock clock,
@@ -39,7 +41,8 @@ public record RingRuntime(
         WriteGate gate,
         Capacity capacity,
         Nameservers nameservers,
-        Peers peers) {
+        Peers peers,
+        @Nullable BackupTarget backup) {
     /**
      * Returns a monotonic clock for durations and timeouts. Use {@code clock} for timestamps that are reported to
      * others.

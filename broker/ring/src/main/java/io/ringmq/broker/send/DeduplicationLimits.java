@@ -21,6 +21,7 @@ public final class DeduplicationLimits {
 
     private final RingView view;
     private final DeduplicationState sent;
+    private final IdempotentProducers producerState;
     private final Budget sends;
     private final Budget producers;
 
@@ -28,6 +29,7 @@ public final class DeduplicationLimits {
             RingView view, DeduplicationState sent, IdempotentProducers producerState, Budgets budgets) {
         this.view = view;
         this.sent = sent;
+        this.producerState = producerState;
         this.sends = budgets.ofHeap(Share.REMEMBERED_SENDS, REMEDY, new ByteUsage(sent::bytes, key -> 0));
         this.producers =
                 budgets.ofHeap(Share.IDEMPOTENT_PRODUCERS, REMEDY, new ByteUsage(producerState::bytes, key -> 0));
@@ -46,7 +48,18 @@ public final class DeduplicationLimits {
         if (view.featureLevel() < FeatureLevel.LEVEL_2) {
             return opening.toRecord();
         }
-        String owner = Objects.requireNonNullElse(Budget.payer(call), "");
+        return open(opening, Objects.requireNonNullElse(Budget.payer(call), ""));
+    }
+
+    /** Returns the record that opens a producer and sets the limit of all producers. It needs feature level 2. */
+    ProposedRecord open(SendCommand.Open opening, String owner) {
         return new SendCommand.OpenOwned(opening, owner, producers.limitBytes()).toRecord();
+    }
+
+    /** Returns whether the ring has producers, and allows them more than its heap does. */
+    boolean isProducerLimitTooHigh() {
+        return view.featureLevel() >= FeatureLevel.LEVEL_2
+                && producerState.bytes() > 0
+                && producerState.maxBytes() > producers.limitBytes();
     }
 }

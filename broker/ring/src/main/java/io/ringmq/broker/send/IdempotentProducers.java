@@ -85,7 +85,7 @@ public final class IdempotentProducers implements StatePart {
     private long lastNumber;
     private int sends;
     private final AtomicLong bytes = new AtomicLong();
-    private long maxBytes = NO_BOUND;
+    private volatile long maxBytes = NO_BOUND;
 
     private final Set<ProducerSession> usedInEntry = new LinkedHashSet<>();
     private long timeMs;
@@ -153,6 +153,11 @@ public final class IdempotentProducers implements StatePart {
     /** Returns the heap size of the producers and their sends. Thread-safe. */
     long bytes() {
         return bytes.get();
+    }
+
+    /** Returns the limit on {@link #bytes} that the log has set. Thread-safe. */
+    long maxBytes() {
+        return maxBytes;
     }
 
     @Override

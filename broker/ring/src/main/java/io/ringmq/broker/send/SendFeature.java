@@ -11,6 +11,7 @@ import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -39,7 +40,9 @@ public final class SendFeature implements Feature {
     private final SendBackOperation sendBacks;
     private final DeadLetterWire deadLetters;
     private final RequestHandler openProducer;
+    private final ProducerLimitUpdates producerLimit;
     private final LeaderForwarder forwarder;
+    private final Throttle throttle;
 
     /**
      * Creates the feature.
@@ -66,6 +69,7 @@ public final class SendFeature implements Feature {
         this.interceptor = interceptor;
         creations = topics.creations();
         forwarder = ring.forwarder();
+        throttle = ring.throttle();
         SendDeduplication deduplication = new SendDeduplication(view, proposals.clock());
         this.limits = () -> limits.changedBy(view.changedSettings())
                 .within(view.featureLevel(), ring.group().log().segmentBytes());
@@ -77,15 +81,22 @@ public final class SendFeature implements Feature {
                 new SendRouting(topics, locks, runtime.random()),
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
-                new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()));
+                new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
+                ring.throttle());
         sendBacks = new SendBackOperation(proposals, topics, stored, later, runtime.random(), rights);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());
+        producerLimit = new ProducerLimitUpdates(proposals, memory, runtime);
     }
 
     /** Returns whether a send may currently create its topic. */
     public boolean createsTopics() {
         return creations.autoCreation().topics();
+    }
+
+    /** Returns the throttle, for callers that propose {@linkplain #prepare prepared} messages. */
+    public Throttle throttle() {
+        return throttle;
     }
 
     /** Returns the current limits on a send. */
@@ -126,6 +137,16 @@ public final class SendFeature implements Feature {
      */
     public Operation<SendBackRequest, Done> sendBack() {
         return forwarder.forward(RequestCode.CONSUMER_SEND_MSG_BACK, sendBacks, new SendBackWire());
+    }
+
+    @Override
+    public void leaderStarted() {
+        producerLimit.start();
+    }
+
+    @Override
+    public void close() {
+        producerLimit.stop();
     }
 
     @Override

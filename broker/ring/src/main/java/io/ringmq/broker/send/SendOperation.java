@@ -8,6 +8,7 @@ import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
@@ -22,18 +23,21 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
     private final IncomingMessageFactory incoming;
     private final SendRecords records;
     private final SendResultFactory results;
+    private final Throttle throttle;
 
     SendOperation(
             Proposals proposals,
             SendRouting routing,
             IncomingMessageFactory incoming,
             SendRecords records,
-            SendResultFactory results) {
+            SendResultFactory results,
+            Throttle throttle) {
         this.proposals = proposals;
         this.routing = routing;
         this.incoming = incoming;
         this.records = records;
         this.results = results;
+        this.throttle = throttle;
     }
 
     @Override
@@ -49,7 +53,11 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         List<ProposedRecord> proposed = records.before(destination);
         int first = proposed.size();
         records.add(proposed, call, send.sequence(), destination, messages);
-        proposals.propose(call, proposed, outcome.from(results.resultMapper(send, destination, messages, first)));
+        Outcome<SendResult> admitted =
+                throttle.isActive() ? throttle.admit(call, List.of(send.inflow(messages.size())), outcome) : outcome;
+        if (admitted != null) {
+            proposals.propose(call, proposed, admitted.from(results.resultMapper(send, destination, messages, first)));
+        }
     }
 
     private PriorityRouting.Routed route(Call call, SendRequest send, Destination requested) {

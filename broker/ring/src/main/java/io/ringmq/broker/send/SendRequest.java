@@ -1,5 +1,6 @@
 package io.ringmq.broker.send;
 
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.remoting.message.BatchEntry;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -54,6 +55,11 @@ public record SendRequest(
      * @param settledBelow the producer will not retry any message with a lower number
      */
     public record Sequence(String producerId, long first, long settledBelow) {}
+
+    /** Returns what this send counts against quotas, given its number of messages. */
+    public Throttle.Inflow inflow(int messages) {
+        return new Throttle.Inflow(topic, messages, sizeBytes() + (long) messages * properties.length());
+    }
 
     int sizeBytes() {
         return batch == null ? body.remaining() : batch.sizeBytes;

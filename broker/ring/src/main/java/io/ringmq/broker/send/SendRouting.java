@@ -7,6 +7,7 @@ import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.TopicResolver;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.TopicNames;
 import java.util.random.RandomGenerator;
@@ -41,7 +42,15 @@ final class SendRouting {
      */
     Destination destination(Call call, SendRequest send) {
         requireAllowedName(send.topic());
+        if (topics.stage() != RingStage.OPEN) {
+            throw new RefusedException(Reason.FORBIDDEN, "this ring is being retired; send to another ring");
+        }
         TopicResolver.ResolvedTopic topic = find(call, send);
+        if (topic.config().isPaused()) {
+            throw new RefusedException(
+                    Reason.FORBIDDEN,
+                    "the topic[" + send.topic() + "] is paused while its keys move to other queues; send again later");
+        }
         if (!topic.config().acceptsSends()) {
             throw new RefusedException(
                     Reason.FORBIDDEN, "the topic[" + send.topic() + "] sending message is forbidden");

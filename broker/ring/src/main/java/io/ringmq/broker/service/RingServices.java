@@ -5,6 +5,7 @@ import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.forward.LeaderForwarder;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.topic.TopicResolver;
@@ -24,5 +25,6 @@ public record RingServices(
         StoredMessages stored,
         TrafficStats traffic,
         TopicRights rights,
+        Throttle throttle,
         LeaderForwarder forwarder,
         RingRuntime runtime) {}

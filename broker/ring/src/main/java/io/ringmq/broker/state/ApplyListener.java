@@ -24,6 +24,9 @@ public interface ApplyListener {
     /** Called when topics were created, changed or deleted. */
     default void topicsChanged() {}
 
+    /** Called when the ring's live settings were changed. */
+    default void settingsChanged() {}
+
     /** Called when consumer groups were created, changed or deleted. */
     default void groupsChanged() {}
 

@@ -252,6 +252,7 @@ final class CatalogState implements CatalogView {
         if (settingsChanged || changedTopics.contains(SystemTopics.CHANGED_SETTINGS)) {
             settingsChanged = false;
             watchers.forEach(CatalogWatcher::settingsChanged);
+            listener.settingsChanged();
         }
         if (!changedTopics.isEmpty()) {
             changedTopics.forEach(listener::topicChanged);

@@ -15,6 +15,7 @@ import io.ringmq.store.state.StateStore;
  * <pre>
  *  key                                    value
  *  "incarnation", "lastEpoch"             number 8
+ *  "origin"                               the first incarnation 8; absent until there is a second
  *  "groupEpochs/" ..., "topicEpochs/" ... high-water marks
  * </pre>
  *
@@ -25,12 +26,14 @@ import io.ringmq.store.state.StateStore;
 final class Epochs {
 
     private static final byte[] INCARNATION = StateKeys.name("incarnation");
+    private static final byte[] ORIGIN = StateKeys.name("origin");
     private static final byte[] LAST = StateKeys.name("lastEpoch");
 
     private final FeatureLevel level;
     private final HighWaterMarks groupEpochs;
     private final HighWaterMarks topicEpochs;
     private volatile long incarnation;
+    private volatile long origin;
     private long last;
 
     Epochs(StateStore store, FeatureLevel level) {
@@ -38,6 +41,7 @@ final class Epochs {
         groupEpochs = new HighWaterMarks(store, "groupEpochs/");
         topicEpochs = new HighWaterMarks(store, "topicEpochs/");
         incarnation = StateKeys.number(store, INCARNATION);
+        origin = StateKeys.number(store, ORIGIN);
         last = StateKeys.number(store, LAST);
     }
 
@@ -45,8 +49,19 @@ final class Epochs {
         return incarnation;
     }
 
+    long origin() {
+        // The origin is set before the incarnation rises, so it must be read after it.
+        long current = incarnation;
+        long first = origin;
+        return first == 0 ? current : first;
+    }
+
     /** Raises the incarnation to a number, or to the next epoch if that is higher. */
     void raiseIncarnation(StateBatch batch, long atLeast) {
+        if (origin == 0 && incarnation != 0) {
+            origin = incarnation;
+            batch.put(Family.META, ORIGIN, StateKeys.longBytes(origin));
+        }
         last = Math.max(last, atLeast - 1);
         incarnation = next(batch);
         batch.put(Family.META, INCARNATION, StateKeys.longBytes(incarnation));

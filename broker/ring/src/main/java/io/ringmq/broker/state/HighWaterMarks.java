@@ -7,6 +7,7 @@ import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +48,27 @@ final class HighWaterMarks {
 
     void raise(StateBatch batch, String name, long number) {
         if (number > get(name)) {
-            short slot = slot(name);
-            set(slot, number);
-            byte[] key = ByteBuffer.allocate(prefix.length + Short.BYTES)
-                    .put(prefix)
-                    .putShort(slot)
-                    .array();
-            batch.put(Family.META, key, StateKeys.longBytes(number));
+            put(batch, slot(name), number);
         }
+    }
+
+    /** Raises every mark that is at least a positive number, to the value of a function of that mark. */
+    void raiseFrom(StateBatch batch, long number, LongUnaryOperator raised) {
+        AtomicLongArray marks = slots;
+        for (short slot = 0; marks != null && slot < SLOTS; slot++) {
+            if (marks.get(slot) >= number) {
+                put(batch, slot, raised.applyAsLong(marks.get(slot)));
+            }
+        }
+    }
+
+    private void put(StateBatch batch, short slot, long number) {
+        set(slot, number);
+        byte[] key = ByteBuffer.allocate(prefix.length + Short.BYTES)
+                .put(prefix)
+                .putShort(slot)
+                .array();
+        batch.put(Family.META, key, StateKeys.longBytes(number));
     }
 
     private void set(int slot, long number) {

@@ -168,6 +168,9 @@ public final class RecordType {
     /** Releases the row budget of delayed messages that are no longer waiting. */
     public static final byte RELEASE_ROWS = 106;
 
+    /** Creates, changes or deletes a quota; see {@code Quota}. */
+    public static final byte SET_QUOTA = 110;
+
     /** The position of the message in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -194,7 +197,7 @@ public final class RecordType {
             case POP_RENEW, POP_REVIVE_ORDERED -> FeatureLevel.LEVEL_2;
             case PUT_COMPACTED_TOPIC, STEP, EXPIRE_ROW, MARK_ROWS, DROP_TOMBSTONES -> FeatureLevel.LEVEL_3;
             case RAISE_INCARNATION, RAISE_VERSIONS, STEP_WITH_EPOCHS -> FeatureLevel.LEVEL_4;
-            case RING_TIME -> FeatureLevel.LEVEL_4;
+            case RING_TIME, SET_QUOTA -> FeatureLevel.LEVEL_4;
             case HOLD_ROWS, RELEASE_ROWS, FENCE_RETRIES -> FeatureLevel.LEVEL_4;
             default -> FeatureLevel.LATEST;
         };

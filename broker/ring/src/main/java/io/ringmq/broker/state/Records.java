@@ -133,7 +133,7 @@ public final class Records {
         return new EncodedRecord(RecordType.LEADER_ADDRESS, encodeLeaderAddress(address));
     }
 
-    record PutTopic(TopicConfig config, boolean onlyIfAbsent) {}
+    public record PutTopic(TopicConfig config, boolean onlyIfAbsent) {}
 
     record PutGroup(GroupConfig config, boolean onlyIfAbsent) {}
 
@@ -182,7 +182,7 @@ public final class Records {
         return finish(out);
     }
 
-    static PutTopic decodePutTopic(ByteBuffer payload) {
+    public static PutTopic decodePutTopic(ByteBuffer payload) {
         return PayloadReader.readVersioned("PUT_TOPIC", payload, in -> {
             boolean onlyIfAbsent = in.getBoolean();
             return new PutTopic(readTopic(in), onlyIfAbsent);
@@ -230,7 +230,7 @@ public final class Records {
         return finish(start().putText(topic));
     }
 
-    static String decodeDeleteTopic(ByteBuffer payload) {
+    public static String decodeDeleteTopic(ByteBuffer payload) {
         return PayloadReader.readVersioned("DELETE_TOPIC", payload, PayloadReader::getText);
     }
 

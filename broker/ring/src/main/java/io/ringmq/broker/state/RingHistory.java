@@ -71,11 +71,12 @@ public final class RingHistory implements StatePart {
          */
         public static RaiseIncarnation after(long current, long nowMs, boolean restored) {
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(nowMs);
-            return new RaiseIncarnation(
-                    nowMicros > current
-                            ? nowMicros
-                            : current + STEP_WITHOUT_CLOCK + Math.floorMod(nowMicros, STEP_WITHOUT_CLOCK),
-                    restored);
+            return new RaiseIncarnation(above(current, nowMicros), restored);
+        }
+
+        /** Returns the time, or a number far above the given one if the time is not above it. */
+        private static long above(long number, long micros) {
+            return micros > number ? micros : number + STEP_WITHOUT_CLOCK + Math.floorMod(micros, STEP_WITHOUT_CLOCK);
         }
 
         @Override
@@ -134,11 +135,16 @@ public final class RingHistory implements StatePart {
     }
 
     /**
-     * Returns the incarnation, which is 0 for a ring that was founded before feature level 4 and never restored.
+     * Returns the incarnation, which is 0 for a ring that was founded before feature level 4, and never restored or backed up.
      * Thread-safe.
      */
     public long incarnation() {
         return epochs.incarnation();
+    }
+
+    /** Returns the ring's first incarnation, which a restore keeps, or 0 if it has none yet. Thread-safe. */
+    public long origin() {
+        return epochs.origin();
     }
 
     /**
@@ -191,9 +197,13 @@ public final class RingHistory implements StatePart {
     private void restored(StateBatch batch, long physicalOffset) {
         restoredAt = epochs.incarnation();
         batch.put(Family.META, RESTORED_AT, StateKeys.longBytes(restoredAt));
+        // Versions that came from another ring may be ahead of this ring's clock.
+        lastVersions.raiseFrom(batch, restoredAt, last -> RaiseIncarnation.above(last, restoredAt));
         shared.catalog().forEachTopic(topic -> {
             if (topic.config().isTable()) {
-                put(batch, topic, topic.versions().above(restoredAt, endOffset(topic)));
+                long end = endOffset(topic);
+                long last = topic.versions().version(end) - 1;
+                put(batch, topic, topic.versions().above(RaiseIncarnation.above(last, restoredAt), end));
             }
         });
         shared.offsets().resetAllToCommitted(batch);

@@ -140,6 +140,11 @@ public record TopicConfig(
         return writable() || "true".equals(attributes.get(TopicBodies.TopicConfig.LATE_SENDS));
     }
 
+    /** Returns whether sends are refused while the topic's keys move to other queues. */
+    public boolean isPaused() {
+        return attributes.containsKey(TopicBodies.TopicConfig.PAUSED_SENDS);
+    }
+
     public boolean inheritable() {
         return (permission & INHERIT) != 0;
     }

@@ -1,9 +1,10 @@
 package io.ringmq.broker.table;
 
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.table.TableChanges.Selection;
 import io.ringmq.remoting.body.TableBodies.Page;
@@ -12,6 +13,7 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import java.util.List;
 
 /**
  * Handles GET_TABLE_CHANGES (9203) on any replica. Responds as soon as a key with the prefix has changed, or with the
@@ -22,13 +24,20 @@ final class ChangesHandler implements RequestHandler {
 
     private final Proposals proposals;
     private final TableChanges changes;
+    private final Throttle throttle;
     private final RingRuntime runtime;
     private final TableWatchers watchers;
 
     /** The long polls. Each poll is its own key, because {@link TableWatchers} decides which polls to wake. */
     private final WaitingRequests<Wait, Wait> waiting;
 
-    ChangesHandler(Proposals proposals, TableChanges changes, WaitingRequests.Bounds bounds, RingRuntime runtime) {
+    ChangesHandler(
+            Proposals proposals,
+            TableChanges changes,
+            WaitingRequests.Bounds bounds,
+            Throttle throttle,
+            RingRuntime runtime) {
+        this.throttle = throttle;
         this.proposals = proposals;
         this.changes = changes;
         this.runtime = runtime;
@@ -41,8 +50,9 @@ final class ChangesHandler implements RequestHandler {
     public void handle(Command request, Responder responder) {
         ChangesHeader header = ChangesHeader.parse(request);
         TableReadCall read = new TableReadCall(request, responder, runtime.workers());
-        long deadlineMs = nowMs() + Math.max(0, Math.min(header.waitMs(), MAX_WAIT_MS));
-        read.afterBarrier(proposals, new Poll(read, header, deadlineMs, header.after())::attempt);
+        long waitMs = Math.max(0, Math.min(header.waitMs(), MAX_WAIT_MS));
+        ThrottledRead throttled = new ThrottledRead(throttle, read, header.topic(), runtime.uptimeMs(), waitMs);
+        read.afterBarrier(proposals, new Poll(read, throttled, header, nowMs() + waitMs, header.after())::attempt);
     }
 
     /** Signals that a table has new changes. Called by the apply thread. */
@@ -60,11 +70,13 @@ final class ChangesHandler implements RequestHandler {
 
     private final class Poll {
         private final TableReadCall read;
+        private final ThrottledRead throttled;
         private final ChangesHeader header;
         private final long deadlineMs;
         private final long after;
 
-        Poll(TableReadCall read, ChangesHeader header, long deadlineMs, long after) {
+        Poll(TableReadCall read, ThrottledRead throttled, ChangesHeader header, long deadlineMs, long after) {
+            this.throttled = throttled;
             this.read = read;
             this.header = header;
             this.deadlineMs = deadlineMs;
@@ -73,11 +85,12 @@ final class ChangesHandler implements RequestHandler {
 
         void attempt() {
             try {
-                Selection selection = changes.select(header.topic(), header.tableId(), header.prefix(), after);
+                Selection selection =
+                        changes.select(header.topic(), header.tableId(), header.prefix(), after, throttled.pageSize());
                 // Many watchers may request the same large value, so each reserves memory for its response before
                 // reading it.
                 int bytes = selection.bytes();
-                if (bytes <= Call.SHORT_RESPONSE_BYTES || read.reserve(bytes, this::attempt)) {
+                if (bytes <= CallMemory.SHORT_RESPONSE_BYTES || read.reserve(bytes, this::attempt)) {
                     respondOrWait(selection, changes.read(selection, header.prefix(), after));
                 }
             } catch (TableChanges.GapException gap) {
@@ -88,7 +101,10 @@ final class ChangesHandler implements RequestHandler {
         private void respondOrWait(Selection selection, Page page) {
             long holdMs = deadlineMs - nowMs();
             if (!page.rows().isEmpty() || page.more() || holdMs <= 0) {
-                read.respond(page.encode(), this::attempt);
+                throttled.respond(
+                        page,
+                        this::attempt,
+                        quotas -> read.respond(() -> new Page(page.tableId(), after, true, "", List.of()).encode()));
                 return;
             }
             Wait wait = new Wait(this, selection);
@@ -100,7 +116,7 @@ final class ChangesHandler implements RequestHandler {
         }
 
         void resumeAfter(long revision, long untilMs) {
-            read.runGuarded(new Poll(read, header, untilMs, Math.max(after, revision))::attempt);
+            read.runGuarded(new Poll(read, throttled, header, untilMs, Math.max(after, revision))::attempt);
         }
     }
 

@@ -9,6 +9,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.compaction.RowBudget;
 import io.ringmq.broker.compaction.RowMessages;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.send.PreparedMessage;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendRequest;
@@ -25,6 +26,7 @@ import io.ringmq.store.record.ProposedRecord;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Executes a step on the leader as one proposal, whose conditions are evaluated when it is applied. The caller must
@@ -82,7 +84,25 @@ public final class StepOperation implements Operation<StepRequest, StepCommitRes
             records.add(message.record());
         }
         records.add(0, withOffsetCosts(call, step, command(step, records.size()).toRecord()));
-        proposals.propose(call, records, results.reportingTo(outcome, step, messages, tableIds, state));
+        Throttle throttle = sends.throttle();
+        Outcome<StepCommitResult> admitted =
+                throttle.isActive() ? throttle.admit(call, inflows(step), outcome) : outcome;
+        if (admitted != null) {
+            proposals.propose(call, records, results.reportingTo(admitted, step, messages, tableIds, state));
+        }
+    }
+
+    /** Returns what a step counts against quotas: a message for each change of a key, and its messages. */
+    private static List<Throttle.Inflow> inflows(StepRequest step) {
+        return Stream.concat(
+                        step.writes().stream()
+                                .filter(StepRequest.Write::changes)
+                                .map(write -> new Throttle.Inflow(
+                                        write.table(),
+                                        1,
+                                        write.key().length() + write.value().remaining())),
+                        step.messages().stream().map(send -> send.inflow(1)))
+                .toList();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.ringmq.broker.compaction.RowView;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TableVersions;
+import io.ringmq.broker.table.TableReads.PageSize;
 import io.ringmq.remoting.body.TableBodies;
 import io.ringmq.remoting.body.TableBodies.Page;
 import io.ringmq.remoting.body.TableBodies.Row;
@@ -78,7 +79,7 @@ final class TableChanges {
      * Selects one page. Must be called after a read barrier, because a revision that this replica has not applied is
      * treated as a gap.
      */
-    Selection select(String name, long historyId, String prefix, long after) throws GapException {
+    Selection select(String name, long historyId, String prefix, long after, PageSize size) throws GapException {
         TableReads.requireKeyOrEmpty(prefix);
         if (after < 0) {
             throw new RefusedException(Reason.INVALID, "'after' must be a revision, at least 0, but is " + after);
@@ -91,10 +92,11 @@ final class TableChanges {
                     "table '" + name + "' is at version " + versions.revision(end) + ", before version " + after);
         }
         TableHistory table = new TableHistory(name, historyId, stats.tableId(), versions);
-        return select(table, versions.offsetAfter(after), end, key -> key.startsWith(prefix));
+        return select(table, versions.offsetAfter(after), end, key -> key.startsWith(prefix), size);
     }
 
-    private Selection select(TableHistory table, long from, long end, Predicate<String> filter) throws GapException {
+    private Selection select(TableHistory table, long from, long end, Predicate<String> filter, PageSize size)
+            throws GapException {
         List<QueueEntry> chosen = new ArrayList<>();
         long to = from;
         long bytes = 0;
@@ -103,7 +105,8 @@ final class TableChanges {
             String key = cachedKey(table, to);
             boolean mustRead = key == null || filter.test(key);
             bytes += mustRead ? entry.sizeBytes() : 0;
-            if (entry.queueOffset() != to || (bytes > TableReads.PAGE_BYTES && !chosen.isEmpty() && mustRead)) {
+            boolean isFull = chosen.size() >= size.rows() || (bytes > size.bytes() && !chosen.isEmpty());
+            if (entry.queueOffset() != to || (isFull && mustRead)) {
                 break;
             }
             if (mustRead) {
@@ -150,7 +153,7 @@ final class TableChanges {
         while (to < end && cachedKey(table, to) == null) {
             to++;
         }
-        return changes(select(table, from, to, key -> true)).stream()
+        return changes(select(table, from, to, key -> true, PageSize.LARGEST)).stream()
                 .map(Row::key)
                 .toList();
     }

@@ -8,12 +8,15 @@ import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.compaction.RowView;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.table.TableReads.PageSize;
+import io.ringmq.remoting.body.TableBodies.Page;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TableHeaders.DescribeHeader;
 import io.ringmq.remoting.header.TableHeaders.KeyHeader;
@@ -23,8 +26,7 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.server.access.Caller;
-import java.nio.ByteBuffer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Serves the requests for tables. Every read passes a read barrier. Keys are read on the leader; changes and statistics
@@ -37,6 +39,7 @@ public final class TableFeature implements Feature.ArrivalListener {
     private final ChangesHandler changes;
     private final StepWire steps;
     private final TopicRights rights;
+    private final Throttle throttle;
     private final RingRuntime runtime;
 
     /**
@@ -54,10 +57,11 @@ public final class TableFeature implements Feature.ArrivalListener {
         runtime = ring.runtime();
         this.steps = new StepWire(steps);
         rights = ring.rights();
+        throttle = ring.throttle();
         reads = new TableReads(ring.identity().ringName(), view, rows, proposals.levels());
         history = view.history();
         TableChanges log = new TableChanges(reads, view, ring.stored(), rows.changedKeys());
-        changes = new ChangesHandler(proposals, log, waiting, runtime);
+        changes = new ChangesHandler(proposals, log, waiting, throttle, runtime);
     }
 
     @Override
@@ -72,7 +76,7 @@ public final class TableFeature implements Feature.ArrivalListener {
 
     private void get(Command request, Responder responder) {
         KeyHeader header = KeyHeader.parse(request);
-        read(request, responder, () -> reads.get(header.topic(), header.key()).encode());
+        read(request, responder, header.topic(), size -> reads.get(header.topic(), header.key()));
     }
 
     private void range(Command request, Responder responder) {
@@ -80,8 +84,9 @@ public final class TableFeature implements Feature.ArrivalListener {
         read(
                 request,
                 responder,
-                () -> reads.range(header.topic(), header.prefix(), header.after(), header.limit(), header.keysOnly())
-                        .encode());
+                header.topic(),
+                size -> reads.range(
+                        header.topic(), header.prefix(), header.after(), header.limit(), header.keysOnly(), size));
     }
 
     private void list(Command request, Responder responder) {
@@ -107,9 +112,17 @@ public final class TableFeature implements Feature.ArrivalListener {
         });
     }
 
-    private void read(Command request, Responder responder, Supplier<ByteBuffer> body) {
+    private void read(Command request, Responder responder, String table, Function<PageSize, Page> reader) {
         TableReadCall read = new TableReadCall(request, responder, runtime.workers());
-        read.afterBarrier(proposals, () -> read.respond(body));
+        ThrottledRead throttled = new ThrottledRead(throttle, read, table, runtime.uptimeMs(), 0);
+        read.afterBarrier(proposals, () -> attempt(read, throttled, reader));
+    }
+
+    private static void attempt(TableReadCall read, ThrottledRead throttled, Function<PageSize, Page> reader) {
+        throttled.respond(
+                reader.apply(throttled.pageSize()),
+                () -> attempt(read, throttled, reader),
+                quotas -> read.refuse(quotas.refuse()));
     }
 
     @Override

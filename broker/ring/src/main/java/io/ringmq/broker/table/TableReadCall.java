@@ -51,13 +51,9 @@ final class TableReadCall {
      * is.
      */
     void respond(Supplier<ByteBuffer> reader) {
-        respond(reader.get(), () -> respond(reader));
-    }
-
-    /** Responds with a body. If no memory is available, drops the body and runs {@code retry} once there is. */
-    void respond(ByteBuffer body, Runnable retry) {
-        if (reserve(body.remaining(), retry)) {
-            outcome.done(call.request().reply(ResponseCode.SUCCESS, null).withBody(body));
+        ByteBuffer body = reader.get();
+        if (reserve(body.remaining(), () -> respond(reader))) {
+            reply(body);
         }
     }
 
@@ -83,12 +79,21 @@ final class TableReadCall {
         return false;
     }
 
+    /** Responds with a body for which memory is reserved. */
+    void reply(ByteBuffer body) {
+        outcome.done(call.request().reply(ResponseCode.SUCCESS, null).withBody(body));
+    }
+
     void reply(int code, String remark) {
         outcome.done(call.request().reply(code, remark));
     }
 
     void refuseAsBusy(String why) {
-        outcome.refused(new Refusal(Reason.BUSY, why));
+        refuse(new Refusal(Reason.BUSY, why));
+    }
+
+    void refuse(Refusal refusal) {
+        outcome.refused(refusal);
     }
 
     /** Runs a task, and fails the request with any exception that the task throws. */

@@ -37,6 +37,11 @@ final class TableReads {
     private final RowView rows;
     private final FeatureLevelGuard levels;
 
+    /** The limits of a page, which always has room for one row. */
+    record PageSize(int rows, int bytes) {
+        static final PageSize LARGEST = new PageSize(TableBodies.MAX_ROWS, PAGE_BYTES);
+    }
+
     TableReads(String ringName, SharedState view, RowView rows, FeatureLevelGuard levels) {
         this.ringHash = ringName.hashCode();
         this.view = view;
@@ -82,12 +87,12 @@ final class TableReads {
      *
      * @param after the last key of the previous page; empty for the first page
      */
-    Page range(String table, String prefix, String after, int limit, boolean keysOnly) {
+    Page range(String table, String prefix, String after, int limit, boolean keysOnly, PageSize size) {
         requireKeyOrEmpty(prefix);
         requireKeyOrEmpty(after);
-        int maxRows = clampLimit(limit);
+        int maxRows = Math.min(clampLimit(limit), size.rows);
         var unused = requireReadable(table);
-        RowView.Page page = rows.range(table, prefix, after.isEmpty() ? null : after, maxRows, PAGE_BYTES);
+        RowView.Page page = rows.range(table, prefix, after.isEmpty() ? null : after, maxRows, size.bytes);
         TableVersions versions = versions(table, page.tableId());
         return new Page(
                 historyIdOf(page.tableId()),

@@ -160,6 +160,14 @@ public final class CreationPolicy {
         }
     }
 
+    /** Returns whether applications send to a topic, which is not the case for system, retry and dead-letter topics. */
+    boolean isUserTopic(String topic) {
+        return !ringSystemTopics.contains(topic)
+                && !SystemTopics.isSystem(topic)
+                && !TopicNames.isSystem(topic)
+                && groupOf(topic) == null;
+    }
+
     /** Returns whether a group that does not exist may be used, and is created by its first heartbeat. */
     boolean mayCreateOnFirstUse(String group) {
         refuse(GroupNames.reasonInvalid(group));

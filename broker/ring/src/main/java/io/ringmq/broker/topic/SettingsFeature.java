@@ -6,9 +6,12 @@ import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.state.ChangedSettings;
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.remoting.cluster.MoveEpoch;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.header.BrokerHeaders.GetBrokerConfigResponseHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
@@ -27,6 +30,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,7 @@ public final class SettingsFeature implements Feature {
     private final RingView catalog;
     private final RouteAnnouncer announcement;
     private final AutoCreation configured;
+    private final CreationPolicy creations;
     private final Supplier<Map<String, String>> currentValues;
     /**
      * Set while a change is in progress. Changes are serialized, because each is computed from the current settings.
@@ -59,11 +64,13 @@ public final class SettingsFeature implements Feature {
             RingView catalog,
             RouteAnnouncer announcement,
             AutoCreation configured,
+            CreationPolicy creations,
             Supplier<Map<String, String>> currentValues) {
         this.proposals = proposals;
         this.catalog = catalog;
         this.announcement = announcement;
         this.configured = configured;
+        this.creations = creations;
         this.currentValues = currentValues;
     }
 
@@ -76,9 +83,13 @@ public final class SettingsFeature implements Feature {
     /** Handles GET_BROKER_CONFIG (26): returns the settings that matter to clients and tools. */
     private void show(Command request, Responder responder) {
         StringBuilder text = new StringBuilder();
-        new TreeMap<>(currentValues.get())
-                .forEach((name, value) ->
-                        text.append(name).append('=').append(value).append('\n'));
+        Map<String, String> values = new TreeMap<>(currentValues.get());
+        if (catalog.featureLevel() >= FeatureLevel.LEVEL_4) {
+            values.put(RingStage.KEY, RingStage.of(catalog.changedSettings()).toString());
+            values.put(MoveEpoch.KEY, Long.toString(MoveEpoch.of(catalog.changedSettings())));
+        }
+        values.forEach(
+                (name, value) -> text.append(name).append('=').append(value).append('\n'));
         responder.reply(request.reply(ResponseCode.SUCCESS, null)
                 .withHeader(new GetBrokerConfigResponseHeader("{\"counter\":0,\"stateVersion\":0,\"timestamp\":0}"))
                 .withBody(text.toString().getBytes(StandardCharsets.UTF_8)));
@@ -107,6 +118,8 @@ public final class SettingsFeature implements Feature {
 
     private void change(Command request, Responder responder, Map<String, String> requested) {
         Map<String, String> before = catalog.changedSettings();
+        MoveEpoch.check(request, before);
+        requireNextEpoch(requested.get(MoveEpoch.KEY), before);
         Map<String, String> after = changed(before, requested);
         if (after.equals(before)) {
             responder.reply(request.reply(ResponseCode.SUCCESS, null));
@@ -121,8 +134,16 @@ public final class SettingsFeature implements Feature {
                 results -> request.reply(ResponseCode.SUCCESS, null));
     }
 
+    private static void requireNextEpoch(@Nullable String requested, Map<String, String> before) {
+        if (requested != null && !requested.equals(Long.toString(MoveEpoch.of(before) + 1))) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER,
+                    MoveEpoch.KEY + " can only be raised by one, which 'ringmq cluster' does");
+        }
+    }
+
     /** Parses and validates the requested values, by key name. An empty value reverts an earlier change. */
-    private static Map<String, String> parseChanges(Command request) {
+    private Map<String, String> parseChanges(Command request) {
         if (request.body().remaining() > MAX_BODY_BYTES) {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER,
@@ -140,6 +161,15 @@ public final class SettingsFeature implements Feature {
         Map<String, String> requested = new TreeMap<>();
         for (String name : properties.stringPropertyNames()) {
             String text = properties.getProperty(name).strip();
+            if (name.equals(RingStage.KEY)) {
+                StageChanges.check(text, catalog, creations::isUserTopic);
+                requested.put(name, text);
+                continue;
+            }
+            if (name.equals(MoveEpoch.KEY) && catalog.featureLevel() >= FeatureLevel.LEVEL_4) {
+                requested.put(name, text);
+                continue;
+            }
             LiveKey<?> key = LiveKey.named(name);
             if (key == null) {
                 throw new CommandException(ResponseCode.NO_PERMISSION, reasonNotChangeable(name));

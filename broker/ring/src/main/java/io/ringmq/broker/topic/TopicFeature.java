@@ -14,6 +14,7 @@ import io.ringmq.remoting.body.TopicBodies.DeleteListBody;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
 import io.ringmq.remoting.body.TopicBodies.TopicList;
+import io.ringmq.remoting.cluster.MoveEpoch;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
@@ -116,6 +117,7 @@ public final class TopicFeature implements Feature {
      * invalid.
      */
     private void putList(Command request, Responder responder) {
+        MoveEpoch.check(request, view.changedSettings());
         List<ProposedRecord> records = new ArrayList<>();
         TopicChecks.requireBounded(TopicConfigList.decode(request.body()).topics())
                 .forEach(topic -> {

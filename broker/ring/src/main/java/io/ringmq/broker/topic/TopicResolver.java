@@ -8,6 +8,7 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.CreationPolicy.Cause;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.server.access.Caller;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
@@ -31,6 +32,10 @@ public final class TopicResolver {
 
     public CreationPolicy creations() {
         return creations;
+    }
+
+    public RingStage stage() {
+        return RingStage.of(view.changedSettings());
     }
 
     /**

@@ -10,17 +10,24 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class RateMeter {
     private static final long SAMPLE_INTERVAL_MS = 1_000;
-    private static final int SAMPLES = 61;
+    private static final int MINUTE_SECONDS = 60;
 
     private final Clock clock;
     private final LongAdder count = new LongAdder();
-    private final long[] sampledCounts = new long[SAMPLES];
-    private final long[] sampledMs = new long[SAMPLES];
+    private final long[] sampledCounts;
+    private final long[] sampledMs;
     private int samples;
     /** A copy of {@code sampledMs[0]} that counting threads can read without the lock. */
     private volatile long newestMs;
 
     public RateMeter(Clock clock) {
+        this(clock, MINUTE_SECONDS);
+    }
+
+    /** Creates a meter that keeps the samples of this many seconds. */
+    public RateMeter(Clock clock, int seconds) {
+        sampledCounts = new long[seconds + 1];
+        sampledMs = new long[seconds + 1];
         this.clock = clock;
         newestMs = clock.millis();
         sampledMs[0] = newestMs;
@@ -47,7 +54,7 @@ public final class RateMeter {
     }
 
     /** Returns the events per second over about the last ten seconds. */
-    synchronized double recentRate() {
+    public synchronized double recentRate() {
         sample(clock.millis());
         return rate(10);
     }
@@ -56,12 +63,12 @@ public final class RateMeter {
         if (nowMs - sampledMs[0] < SAMPLE_INTERVAL_MS) {
             return;
         }
-        System.arraycopy(sampledMs, 0, sampledMs, 1, SAMPLES - 1);
-        System.arraycopy(sampledCounts, 0, sampledCounts, 1, SAMPLES - 1);
+        System.arraycopy(sampledMs, 0, sampledMs, 1, sampledMs.length - 1);
+        System.arraycopy(sampledCounts, 0, sampledCounts, 1, sampledCounts.length - 1);
         sampledMs[0] = nowMs;
         newestMs = nowMs;
         sampledCounts[0] = count.sum();
-        samples = Math.min(samples + 1, SAMPLES);
+        samples = Math.min(samples + 1, sampledMs.length);
     }
 
     private double rate(int seconds) {

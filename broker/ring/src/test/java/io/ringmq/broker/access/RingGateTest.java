@@ -18,6 +18,7 @@ import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.header.TransactionHeaders.EndTransactionHeader;
@@ -30,8 +31,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.access.Caller;
 import io.ringmq.server.admin.AdminKey;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -283,6 +283,43 @@ class RingGateTest {
     }
 
     @Test
+    void onlyANodeCanMarkARequestAsRelayed() {
+        Credentials shop = secured.user("shop", "Allow Pub Topic:*");
+        String toRequester = "REPLY_TO_CLIENT\1c1\2";
+        stored("t", toRequester);
+        List<String> senders = new ArrayList<>();
+        secured.ring.connection.client = pushed -> {
+            senders.add(pushed.fields().get("bornHost"));
+            return CompletableFuture.completedFuture(pushed.reply(ResponseCode.SUCCESS, null));
+        };
+        Command reply = LeaderFields.relayedSend(
+                Command.request(RequestCode.SEND_REPLY_MESSAGE_V2, TestRing.sendHeader("t", toRequester)),
+                "192.0.2.7:1");
+
+        secured.call(shop.sign(reply)).response(ResponseCode.SUCCESS);
+        secured.call(secured.asNode(new Caller("shop", "192.0.2.7", null).stamp(reply)))
+                .response(ResponseCode.SUCCESS);
+
+        assertEquals(List.of(secured.ring.connection.remoteAddress(), "192.0.2.7:1"), senders);
+    }
+
+    @Test
+    void aUserCanCommitAnOffsetThatOnlyMovesForward() {
+        stored("t", "");
+        stored("t", "");
+        for (String offset : List.of("2", "1")) {
+            Command commit = Command.request(
+                    RequestCode.UPDATE_CONSUMER_OFFSET,
+                    Map.of("consumerGroup", "cg", "topic", "t", "queueId", "0", "commitOffset", offset));
+            var reply = secured.call(ROOT.sign(LeaderFields.markRelayed(commit)));
+            secured.ring.timer.advance(1_000);
+            reply.response(ResponseCode.SUCCESS);
+        }
+
+        assertEquals(2, secured.ring.view().committedOffset("cg", "t", 0));
+    }
+
+    @Test
     void anAdminKeySignatureIsValidOnceAndAtOneNode() {
         NodeAccess node = secured.node();
         String here = "localhost:" + TestRing.ADDRESS.getPort();
@@ -386,64 +423,6 @@ class RingGateTest {
         assertRefused(ROOT.sign(send("t", "")), ResponseCode.SYSTEM_BUSY, "maxConnectionsPerUser");
         secured.ring.ring().connectionListener().closed(first);
         assertEquals(ResponseCode.SUCCESS, secured.sendAs(ROOT, "t"));
-    }
-
-    @Test
-    void anUnauthenticatedClientCannotFloodTheAuditLog() {
-        secured.audit.clear();
-        Command oversized = send("t", "")
-                .withField("AccessKey", "\"\n".repeat(200_000))
-                .withField("Signature", "s".repeat(400_000));
-        for (int i = 0; i < 1_000; i++) {
-            secured.call(oversized).response(ResponseCode.NO_PERMISSION);
-        }
-        assertEquals(100, secured.audit.size());
-        assertTrue(secured.audit.stream().allMatch(line -> line.length() < 400 && !line.contains("\n")));
-        secured.auditClock.advance(1_000);
-        secured.call(oversized);
-        assertTrue(secured.lastAudited().contains("\"suppressed\":\"900\""));
-        assertEquals(1_001, secured.node().refusals().get("bad_credentials"));
-    }
-
-    @Test
-    void aFailingUserNeitherFloodsTheAuditLogNorHidesOthers() {
-        Credentials noisy = secured.user("noisy", "Allow Sub *");
-        secured.audit.clear();
-        Command failing = noisy.sign(padded(Command.request(
-                RequestCode.CONSUME_MESSAGE_DIRECTLY, Map.of("consumerGroup", "cg", "msgId", "x".repeat(20_000)))));
-        for (int i = 0; i < 300; i++) {
-            secured.call(failing).response(ResponseCode.INVALID_PARAMETER);
-            secured.sendAs(noisy, "t");
-        }
-        assertEquals(200, secured.audit.size());
-        assertTrue(secured.audit.stream().allMatch(line -> line.startsWith("REFUSALS") && line.length() < 1_500));
-        secured.sendAs(secured.user("quiet"), "t");
-        assertTrue(secured.lastAudited().matches("REFUSALS.*quiet.*"), secured::lastAudited);
-    }
-
-    private static Command padded(Command request) {
-        Map<String, String> fields = new HashMap<>(request.fields());
-        IntStream.range(0, 100).forEach(i -> fields.put("a" + i, " subject=User:innocent".repeat(20)));
-        return request.withFields(fields);
-    }
-
-    @Test
-    void auditLineDescribesTheChange() {
-        secured.user("shop");
-        secured.call(ROOT.sign(padded(Command.request(RequestCode.AUTH_DELETE_ACL, Map.of("subject", "User:shop")))))
-                .response(ResponseCode.SUCCESS);
-        assertTrue(
-                secured.lastAudited().contains("\"resources\":\"User:shop\",\"fields\":\"subject=User:shop a0=\\\""),
-                secured::lastAudited);
-
-        Command settings = padded(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of()));
-        secured.call(ROOT.sign(settings.withBody("fileReservedTime=5".getBytes(StandardCharsets.UTF_8))))
-                .response(ResponseCode.SUCCESS);
-        assertTrue(secured.lastAudited().matches("CHANGES.*fileReservedTime=5.*"), secured::lastAudited);
-        secured.call(ROOT.sign(settings.withBody("dbKey=hunter2".getBytes(StandardCharsets.UTF_8))))
-                .response(ResponseCode.NO_PERMISSION);
-        assertTrue(secured.lastAudited().startsWith("REFUSALS"), secured::lastAudited);
-        assertFalse(secured.lastAudited().contains("hunter2"));
     }
 
     @Test

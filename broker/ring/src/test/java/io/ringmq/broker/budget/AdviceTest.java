@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.offset.RingDriver;
+import io.ringmq.broker.quota.TestQuotas;
 import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
@@ -20,6 +21,9 @@ import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.PopBodies.RequestMode;
 import io.ringmq.remoting.body.PopBodies.SetRequestModeBody;
+import io.ringmq.remoting.cluster.QuotaRules;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PopHeaders.AckMessageHeader;
@@ -65,7 +69,8 @@ class AdviceTest {
             "transactions",
             "half messages",
             "timed messages",
-            "rows");
+            "rows",
+            "quotas");
 
     private static final String HALF = "TRAN_MSG\1true\2PGROUP\1pg\2";
 
@@ -118,6 +123,7 @@ class AdviceTest {
                         i -> ring.timer.advance(61_000));
             case "rows" ->
                 new Scenario("delete keys", i -> send("t", i, 8, ""), i -> send("t", i, 1, "TOMBSTONE\1true\2"));
+            case "quotas" -> new Scenario("delete quotas", this::limitNewTopic, this::deleteQuota);
             default -> throw new AssertionError(budget);
         };
     }
@@ -268,6 +274,15 @@ class AdviceTest {
 
     private void deleteTopic(String topic) {
         assertServed(call(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicHeader(topic)));
+    }
+
+    private Command limitNewTopic(int number) {
+        ring.createTopic("t" + number, 1);
+        return call(TestQuotas.request(Kind.TOPIC, "t" + number, Rate.BYTES_IN, 9), ring.connection);
+    }
+
+    private void deleteQuota(int number) {
+        assertServed(call(QuotaRules.Change.deletion(Kind.TOPIC, "t" + number).toRequest(), ring.connection));
     }
 
     private void deleteGroup(int number) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.backup.store.StoreUrl;
 import io.ringmq.server.settings.ConfigException;
 import io.ringmq.store.GeneratedSection;
 import io.ringmq.store.commitlog.FlushMode;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
@@ -94,8 +96,24 @@ class BrokerConfigTest {
     }
 
     @Test
+    void theBackupUrlIsCheckedAndShownAsWritten() {
+        String url = "s3://Bucket/Prod?region=eu-west-1&credentials=instance";
+        BrokerConfig config = BrokerConfig.of("test", withBackupUrl(url));
+
+        assertEquals(Optional.of(StoreUrl.parse(url)), config.storage().backup().url());
+        assertTrue(
+                config.effective().stream().anyMatch(setting -> setting.value().equals(url)));
+        assertTrue(refusal(withBackupUrl("file:backup")).contains("absolute path"));
+        assertFalse(refusal(withBackupUrl("s3://id:SECRET@bucket")).contains("SECRET"));
+    }
+
+    private static Map<String, String> withBackupUrl(String url) {
+        return Map.of("nodeId", "n0", "members", "n0=127.0.0.1:9911", "dataDir", "/data", "backupUrl", url);
+    }
+
+    @Test
     void hasFewKeysAndDocumentsThemAll() throws IOException {
-        assertTrue(Keys.ALL.size() <= 72, () -> Keys.ALL.size() + " keys");
+        assertTrue(Keys.ALL.size() <= 81, () -> Keys.ALL.size() + " keys");
         GeneratedSection.check("docs/reference/configuration.md", "keys", BrokerConfig.describe());
     }
 

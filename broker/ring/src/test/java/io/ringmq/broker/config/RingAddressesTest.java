@@ -26,17 +26,20 @@ class RingAddressesTest {
     })
     void namesAnAddressForEachRing(String text, String expected) {
         RingAddresses addresses = RingAddresses.parse(text);
-        assertEquals(Optional.empty(), addresses.problem(RINGS));
+        assertEquals(Optional.empty(), addresses.problem("ringAddress", RINGS));
         assertEquals(expected, addresses.of(RINGS.get(0)) + " " + addresses.of(RINGS.get(1)));
     }
 
     @Test
     void barePortRequiresASingleRing() {
         RingAddresses addresses = RingAddresses.parse("lb:9000");
-        assertEquals(Optional.empty(), addresses.problem(RINGS.subList(0, 1)));
+        assertEquals(Optional.empty(), addresses.problem("ringAddress", RINGS.subList(0, 1)));
         assertEquals("lb:9000", addresses.of(RINGS.get(0)));
-        assertTrue(addresses.problem(RINGS).orElseThrow().contains("ring=host:port"));
-        assertTrue(RingAddresses.parse("c=lb:1").problem(RINGS).orElseThrow().contains("not one of the rings [a, b]"));
+        assertTrue(addresses.problem("ringAddress", RINGS).orElseThrow().contains("ring=host:port"));
+        assertTrue(RingAddresses.parse("c=lb:1")
+                .problem("ringAddress", RINGS)
+                .orElseThrow()
+                .contains("not one of the rings [a, b]"));
     }
 
     @ParameterizedTest

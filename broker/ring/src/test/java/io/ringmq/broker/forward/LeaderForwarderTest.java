@@ -38,6 +38,7 @@ class LeaderForwarderTest {
     private final List<Passed> passed = new ArrayList<>();
     private final Reply reply = new Reply(new FakeConnection(5_000));
     private boolean here;
+    private boolean oneAddress;
     private @Nullable String address = "10.0.0.1:10911";
     private final RequestHandler handler = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal)
             .forward(
@@ -58,6 +59,11 @@ class LeaderForwarderTest {
         @Override
         public @Nullable String address() {
             return address;
+        }
+
+        @Override
+        public boolean isBehindOneAddress() {
+            return oneAddress;
         }
     }
 
@@ -234,6 +240,28 @@ class LeaderForwarderTest {
         assertFalse(passed.get(0).request().isOneway(), "so that its end is seen");
         passed.get(0).respond(ResponseCode.SERVICE_NOT_AVAILABLE);
         assertEquals(0, timer.pending());
+    }
+
+    /** The forwarding node may take a replica for the leader that has restarted with an empty disk. */
+    @Test
+    void aReadThatWasForwardedToAFormerLeaderIsRefused() {
+        oneAddress = true;
+        for (int code : List.of(RequestCode.GET_MAX_OFFSET, RequestCode.QUERY_MESSAGE, RequestCode.GET_CONSUME_STATS)) {
+            RequestHandler read = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal)
+                    .forward(
+                            code,
+                            (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
+            Command request = Command.request(code, Map.of());
+            read.handle(request, new Reply(new FakeConnection(5_000)));
+
+            Reply forwarded = new Reply(new FakeConnection(5_001));
+            read.handle(passed.get(passed.size() - 1).request(), forwarded);
+            assertEquals("not here", forwarded.response().remark());
+
+            Reply ofSdk = new Reply(new FakeConnection(5_002));
+            read.handle(LeaderFields.redirectable(request), ofSdk);
+            assertEquals("from here", ofSdk.response().remark());
+        }
     }
 
     @Test

@@ -298,6 +298,11 @@ final class BadInputRows {
                         .wrongBody("fileReservedTime=soon", INVALID, "fileReservedTime")
                         .wrongBody("fileReservedTime=\\u00", INVALID, "key=value"),
                 new BadInputRow(RequestCode.GET_BROKER_CONFIG),
+                new BadInputRow(RequestCode.SET_QUOTA, Map.of("kind", "topic", "name", TOPIC, "bytesIn", "1000000000"))
+                        .wrong("kind", "queue", INVALID, "a user, a topic or a group")
+                        .wrong("name", "no name", INVALID, "")
+                        .wrong("bytesIn", "much", INVALID, "whole number"),
+                new BadInputRow(RequestCode.LIST_QUOTAS),
                 new BadInputRow(RequestCode.GET_BROKER_RUNTIME_INFO),
                 new BadInputRow(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG),
                 new BadInputRow(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER),

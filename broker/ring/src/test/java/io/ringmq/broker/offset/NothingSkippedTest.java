@@ -11,6 +11,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -72,6 +73,18 @@ class NothingSkippedTest {
         assertEquals(-1, query("t", 1, false));
         ring.timer.advance(OffsetQuery.DECIDING_MS);
         assertEquals(1, query("t", 2, false));
+    }
+
+    @Test
+    void namesThatAreTooLongForAGroupAreNotTrackedAsNewGroups() {
+        assertEquals(-1, query("t", 0, false));
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 0, 3))));
+        for (int i = 0; i < 1_100; i++) {
+            String name = "x".repeat(GroupNames.MAX_LENGTH) + i;
+            ring.handle(RequestCode.QUERY_CONSUMER_OFFSET, new QueryConsumerOffsetHeader(name, "t", 0, false))
+                    .response(ResponseCode.QUERY_NOT_FOUND);
+        }
+        assertEquals(-1, query("t", 1, false));
     }
 
     @Test

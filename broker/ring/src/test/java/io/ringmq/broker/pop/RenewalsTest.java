@@ -164,6 +164,19 @@ class RenewalsTest {
         assertHidden();
     }
 
+    /** A connection between two nodes may take its membership with it, or the budget of consumers may be full. */
+    @Test
+    void consumerThatReceivesKeepsItsMessagesOutsideItsGroup() {
+        renew(popAsConsumer()).result();
+        for (int i = 0; i < 20; i++) {
+            leader.timer.advance(HolderMonitor.ABSENCE_MS - SECOND_MS);
+            assertNothingFor(CONSUMER.id());
+        }
+        assertHidden();
+        leader.timer.advance(HolderMonitor.ABSENCE_MS + 2 * SECOND_MS);
+        assertEquals(2, pop().offsets().size());
+    }
+
     @Test
     void afterARestartTheLeaderWaitsForTheLongestClientBackoff() {
         renew(pop()).result();

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
@@ -72,6 +74,20 @@ class RetryMigratorTest {
         assertEquals(List.of("a", "b"), popping.texts("cg"));
         assertEquals("of no topic", TestRing.text(ring.messages("%DLQ%cg").get(0)));
         assertEquals(3, ring.view().committedOffset("cg", "%RETRY%cg", 0));
+    }
+
+    @Test
+    void offsetFromADeletedRetryTopicHidesNoRetries() {
+        heartbeat("t", "%RETRY%cg");
+        ring.timer.advance(SOON_MS);
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "%RETRY%cg", 0, 28))));
+        ring.ring().connectionListener().closed(ring.connection);
+
+        popping.assertNothing("cg");
+        ring.timer.advance(SOON_MS);
+
+        assertEquals(List.of("a", "b"), popping.texts("cg"));
+        assertEquals(2, ring.view().committedOffset("cg", "%RETRY%cg", 0));
     }
 
     @Test

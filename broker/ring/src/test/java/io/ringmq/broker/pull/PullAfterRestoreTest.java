@@ -1,11 +1,16 @@
 package io.ringmq.broker.pull;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.offset.RestoredPositions;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.ExpiryCommand;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
@@ -16,6 +21,9 @@ import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +71,33 @@ class PullAfterRestoreTest {
         restoreAndSend();
 
         pull(2).response(ResponseCode.SUCCESS);
+    }
+
+    /** The restore has also lost the retries of the messages that the consumer has passed since. */
+    @ParameterizedTest
+    @ValueSource(strings = {"awaited", "one-way", "relayed", "pull"})
+    void groupThatHasExpiredInTheBackupGoesBackToItsOffset(String kind) {
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "in", 0, 1))));
+        ring.propose(new ExpiryCommand.MarkIdleGroups(0, List.of("cg"), List.of()).toRecord());
+        ring.propose(new ExpiryCommand.ExpireGroup("cg", 0, 0, false, List.of()).toRecord());
+        restore();
+
+        commit(kind, 2);
+        assertEquals(-1, ring.view().committedOffset("cg", "in", 0));
+        assertMoved(1, pull(2));
+
+        pull(1).response(ResponseCode.SUCCESS);
+        commit(kind, 2);
+        assertEquals(2, ring.view().committedOffset("cg", "in", 0));
+    }
+
+    @Test
+    void groupWithAnOffsetOnlyInAnotherQueueGoesBackToTheFirstMessage() {
+        ring.createTopic("in", 2);
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "in", 1, 0))));
+        restore();
+
+        assertMoved(0, pull(2));
     }
 
     @Test
@@ -124,6 +159,22 @@ class PullAfterRestoreTest {
 
         pull(5).response(ResponseCode.SUCCESS);
         sdkPull(GroupNames.READERS, 5).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void onlyGroupsThatAreServedNewMessagesTakeUpTheMemoryOfPositions() {
+        restoreAndSend();
+        SharedState state = ring.parts().shared();
+        RestoredPositions positions =
+                new RestoredPositions(state, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), group -> false);
+        positions.reached("cg", "in", 0, 5);
+        for (int i = 0; i < 10_000; i++) {
+            assertTrue(positions.isStale("other-" + i, "in", 0, 4));
+            positions.reached("x".repeat(GroupNames.MAX_LENGTH) + i, "in", 0, Long.MAX_VALUE);
+        }
+
+        assertFalse(positions.isStale("cg", "in", 0, 5));
+        assertTrue(positions.isStale("cg", "in", 0, 6));
     }
 
     @Test

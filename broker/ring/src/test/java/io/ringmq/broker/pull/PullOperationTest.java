@@ -9,8 +9,13 @@ import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.pull.PullResult.NextAction;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.state.TopicQueue;
+import io.ringmq.raft.RaftPeer;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.message.MessageLayout;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +82,21 @@ class PullOperationTest {
         pull("nowhere", 0, "*").refusal(Reason.UNAVAILABLE);
         pull("t", 0, "||").refusal(Reason.BAD_FILTER);
         assertEquals(NextAction.MESSAGES, pull("t", 0, "*").result().nextAction());
+    }
+
+    @Test
+    void aReplicaThatIsCatchingUpRefusesNothingThatTheRingHas() {
+        SoloRaftGroup raft = (SoloRaftGroup) ring.group();
+        ring.propose(Records.putTopic(TopicConfig.of("closed", 1, TopicConfig.WRITE), false));
+        raft.follow(new RaftPeer("leader", 1));
+
+        for (String topic : List.of("late", "closed")) {
+            raft.lagBehind(List.of(Records.putTopic(TopicConfig.of(topic, 1), false)));
+            pull(topic, 0, "*").assertPending();
+        }
+        pull("nowhere", 0, "*").refusal(Reason.UNKNOWN_TOPIC);
+        raft.follow(null);
+        pull("nowhere", 0, "*").refusal(Reason.UNAVAILABLE);
     }
 
     private RecordingOutcome<PullResult> pull(String topic, long offset, String tags) {

@@ -14,6 +14,7 @@ import io.ringmq.remoting.header.NameserverHeaders.RegisterBrokerHeader;
 import io.ringmq.remoting.header.NameserverHeaders.UnregisterBrokerHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
@@ -176,6 +177,30 @@ class RingRegistrationTest {
         ring.timer.advance(1);
         assertEquals(3, nameservers.unanswered.size());
         ring.handle(RequestCode.UPDATE_AND_CREATE_TOPIC, topic("b")).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void aSilentConnectionIsReplacedAfterThreeTimeoutsInARow() {
+        ring.ring().register();
+        CommandTimeoutException timeout = new CommandTimeoutException("no response");
+        for (Exception failure : List.of(timeout, timeout, new IllegalStateException("no"), timeout, timeout)) {
+            failLast(failure);
+        }
+        assertEquals(List.of(), nameservers.disconnected);
+        failLast(timeout);
+        assertEquals(List.of(FakeNameservers.DOWN), nameservers.disconnected);
+
+        nameservers.unanswered.get(6).complete(Command.request(0, Map.of()));
+        ring.timer.advance(1_000);
+        assertEquals(8, nameservers.unanswered.size(), "the nameserver may have read the old connection last");
+        nameservers.unanswered.get(7).complete(Command.request(0, Map.of()));
+        ring.timer.advance(29_000);
+        assertEquals(8, nameservers.unanswered.size());
+    }
+
+    private void failLast(Throwable failure) {
+        nameservers.unanswered.get(nameservers.unanswered.size() - 1).completeExceptionally(failure);
+        ring.timer.advance(1_000);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.group.ClientInfo;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.Reply;
@@ -58,6 +59,7 @@ class ReplyHandlerTest {
                             this::ask,
                             ring.timer)
                     .fanOut(),
+            ring.ring().feature(SendFeature.class).throttle(),
             new ReplyHandler.Options(new SendLimits(1_000, 1, 1_000), "127.0.0.1:10911", ring.timer));
 
     private CompletableFuture<Command> ask(String address, Command request, long timeoutMs) {

@@ -12,6 +12,7 @@ import io.ringmq.remoting.body.StatsBodies.QueueConsumption;
 import io.ringmq.remoting.body.StatsBodies.QueueOffsets;
 import io.ringmq.remoting.body.StatsBodies.TopicStatsBody;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumeStatsHeader;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
 import io.ringmq.remoting.header.OffsetHeaders.EarliestStoreTimeResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
@@ -100,6 +101,16 @@ class ReadsBelowTheStartTest {
                 PullMessageResponseHeader.parse(pull(3, ResponseCode.PULL_RETRY_IMMEDIATELY));
         assertEquals(3, header.nextBeginOffset(), "a consumer's progress is not moved by a follower");
         assertEquals(0, header.suggestedBrokerId());
+    }
+
+    /** The SDK takes a follower that has served a pull for the leader, and follows no suggestion outside zones. */
+    @Test
+    void aFollowerRedirectsTheSdkBelowItsStart() {
+        deleteSome();
+        ring.stepDown();
+        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 3, "*"));
+        Command refusal = ring.handle(LeaderFields.redirectable(pull)).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertTrue(String.valueOf(refusal.remark()).startsWith(LeaderFields.NOT_LEADING), refusal::toString);
     }
 
     @Test

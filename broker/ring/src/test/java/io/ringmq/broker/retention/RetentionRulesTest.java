@@ -47,7 +47,8 @@ class RetentionRulesTest {
         for (double age : ageHours) {
             segments.add(segment(segments.size(), now, age));
         }
-        return new LogContents(ring, segments, (segments.size() - 1) * SEGMENT, NOTHING_WAITS, Map.of());
+        return new LogContents(
+                ring, segments, (segments.size() - 1) * SEGMENT, NOTHING_WAITS, Map.of(), BackupHold.NONE);
     }
 
     private static List<String> decide(long maxLogBytes, DiskUsage disk, ZonedDateTime now, LogContents... logs) {
@@ -139,8 +140,8 @@ class RetentionRulesTest {
         LogContents log = log("a", AT_FOUR, 99, 98, 97, 96);
         for (long needed = 0; needed <= 4; needed++) {
             for (long within = 0; within < SEGMENT; within += SEGMENT / 2) {
-                LogContents held =
-                        new LogContents("a", log.segments(), needed * SEGMENT + within, NOTHING_WAITS, Map.of());
+                LogContents held = new LogContents(
+                        "a", log.segments(), needed * SEGMENT + within, NOTHING_WAITS, Map.of(), BackupHold.NONE);
                 assertEquals(needed, decide(1, used(99), AT_FOUR, held).size());
             }
         }
@@ -158,6 +159,31 @@ class RetentionRulesTest {
                 decide(Long.MAX_VALUE, used(89), AT_NOON, a, b));
     }
 
+    private static LogContents withBackup(BackupHold hold, LogContents log) {
+        return new LogContents(
+                log.ring(), log.segments(), log.deletableBefore(), log.oldestPendingOffset(), log.changes(), hold);
+    }
+
+    @Test
+    void segmentsThatAreNotUploadedAreKeptEvenOnAFullDisk() {
+        LogContents a = withBackup(new BackupHold(SEGMENT + 50, false), log("a", AT_FOUR, 99, 98, 97, 96));
+
+        assertEquals(List.of("a0 AGE"), decide(100, ROOMY, AT_FOUR, a));
+        assertEquals(List.of("a0 AGE_AND_DISK"), decide(100, used(99), AT_FOUR, a));
+    }
+
+    @Test
+    void anAllowedGapComesAfterUploadedSegmentsAndBeforeUndeliveredMessages() {
+        LogContents waiting = withOldestPendingOffset(0, log("a", AT_FOUR, 99, 98));
+        LogContents behind = withBackup(new BackupHold(0, true), log("b", AT_FOUR, 90, 89));
+        LogContents uploaded = log("c", AT_FOUR, 2, 1);
+
+        assertEquals(List.of(), decide(100, used(80), AT_FOUR, behind));
+        assertEquals(
+                List.of("c0 DISK", "b0 DISK", "a0 DISK"),
+                decide(Long.MAX_VALUE, used(88), AT_FOUR, waiting, behind, uploaded));
+    }
+
     @Test
     void aRingsOverridesTakePrecedenceOverTheNodesSettings() {
         LogContents a = log("a", AT_NOON, 99, 98, 2, 1);
@@ -166,13 +192,15 @@ class RetentionRulesTest {
                 a.segments(),
                 a.deletableBefore(),
                 NOTHING_WAITS,
-                Map.of("fileReservedTime", "1", "deleteWhen", "12", "maxLogBytes", "soon"));
+                Map.of("fileReservedTime", "1", "deleteWhen", "12", "maxLogBytes", "soon"),
+                BackupHold.NONE);
         assertEquals(
                 List.of("b0 AGE", "b1 AGE", "b2 AGE"), decide(Long.MAX_VALUE, ROOMY, AT_NOON, a, b), "and only there");
     }
 
     private static LogContents withOldestPendingOffset(long offset, LogContents log) {
-        return new LogContents(log.ring(), log.segments(), log.deletableBefore(), offset, log.changes());
+        return new LogContents(
+                log.ring(), log.segments(), log.deletableBefore(), offset, log.changes(), BackupHold.NONE);
     }
 
     @Test
@@ -180,7 +208,12 @@ class RetentionRulesTest {
         assertEquals(List.of(), decide(1, new DiskUsage(0, 0), AT_FOUR));
         assertEquals(100, new DiskUsage(0, 0).usedPercent());
         assertEquals(
-                List.of(), decide(1, used(99), AT_FOUR, new LogContents("a", List.of(), 0, NOTHING_WAITS, Map.of())));
+                List.of(),
+                decide(
+                        1,
+                        used(99),
+                        AT_FOUR,
+                        new LogContents("a", List.of(), 0, NOTHING_WAITS, Map.of(), BackupHold.NONE)));
     }
 
     /** Checks the invariants of a decision in many random situations. */
@@ -205,7 +238,8 @@ class RetentionRulesTest {
                         full.segments(),
                         random.nextLong(end),
                         random.nextBoolean() ? NOTHING_WAITS : random.nextLong(end),
-                        Map.of()));
+                        Map.of(),
+                        BackupHold.NONE));
             }
             long maxLogBytes = random.nextBoolean() ? Long.MAX_VALUE : random.nextLong(800);
             DiskUsage disk = used(random.nextInt(101));

@@ -36,7 +36,8 @@ class RetentionTest {
                     ring.ring()::oldestPendingOffset,
                     ring.ring()::trimIndex,
                     this::takeSnapshot,
-                    ring.view()::changedSettings)));
+                    ring.view()::changedSettings,
+                    () -> BackupHold.NONE)));
     private long usedPercent = 50;
     private boolean broken;
     private int snapshots;

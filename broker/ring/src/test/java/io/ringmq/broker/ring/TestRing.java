@@ -213,7 +213,8 @@ public final class TestRing implements AutoCloseable {
                     public void disconnect(String address) {
                         peers.disconnect(address);
                     }
-                });
+                },
+                null);
         ring = Ring.open(
                 settings,
                 runtime,

@@ -133,6 +133,17 @@ class SequencedSendsTest {
     }
 
     @Test
+    void aSmallerHeapBoundsTheProducersThatAreAlreadyOpen() {
+        ring.heapBytes = 100_000;
+        ring.timer.advance(ProducerLimitUpdates.INTERVAL_MS);
+        long logEnd = ring.group().log().endOffset();
+        ring.timer.advance(10 * ProducerLimitUpdates.INTERVAL_MS);
+        assertEquals(logEnd, ring.group().log().endOffset());
+        assertEquals(2_000, ring.parts().producers().maxBytes());
+        stored(single(0, 0, 0, UNIQUE));
+    }
+
+    @Test
     void malformedSequenceNumbersAreRefused() {
         Command plain = single(0, 0, 0, UNIQUE);
         for (String field : List.of(

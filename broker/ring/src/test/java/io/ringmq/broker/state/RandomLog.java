@@ -3,7 +3,11 @@ package io.ringmq.broker.state;
 import io.ringmq.broker.lock.LeaderTime;
 import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.lock.QueueLocks;
+import io.ringmq.broker.quota.Quota;
 import io.ringmq.broker.state.ApplyResult.Skipped;
+import io.ringmq.remoting.cluster.QuotaRules;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.record.RecordFormat;
 import java.nio.ByteBuffer;
@@ -131,8 +135,10 @@ final class RandomLog {
     }
 
     private Command command() {
-        int kind = random.nextInt(120);
-        if (kind < 50) {
+        int kind = random.nextInt(130);
+        if (kind >= 120) {
+            return setQuota();
+        } else if (kind < 50) {
             return message();
         } else if (kind < 65) {
             return commit();
@@ -214,6 +220,17 @@ final class RandomLog {
                 100);
         boolean onlyIfAbsent = random.nextBoolean();
         return plain(Records.putGroup(config, onlyIfAbsent), (model, at) -> model.putGroup(config, onlyIfAbsent));
+    }
+
+    /** Returns a change of some limits, which often lifts them. The ring has no users. */
+    private Command setQuota() {
+        Kind kind = any(List.of(Kind.values()));
+        Map<Rate, Long> limits = new HashMap<>();
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            limits.put(any(List.of(Rate.MESSAGES_OUT, Rate.BYTES_OUT)), any(List.of(1L, 2L, QuotaRules.UNLIMITED)));
+        }
+        Quota quota = new Quota(kind, any(kind == Kind.TOPIC ? TOPICS : GROUPS), limits);
+        return plain(quota.toRecord(), (model, at) -> model.setQuota(quota));
     }
 
     private Command condition() {

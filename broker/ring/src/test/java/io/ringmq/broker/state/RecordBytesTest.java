@@ -8,11 +8,14 @@ import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.PopBatch;
 import io.ringmq.broker.pop.PopCommand;
+import io.ringmq.broker.quota.Quota;
 import io.ringmq.broker.send.SendCommand;
 import io.ringmq.broker.timer.TimerCommand;
 import io.ringmq.broker.timer.TimerKey;
 import io.ringmq.broker.transaction.TransactionCommand;
 import io.ringmq.broker.verify.VerifyCommand;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -223,8 +226,23 @@ class RecordBytesTest {
                 new Sample(RecordType.DELETE_USER, "010000000000000007000175", records.get(1)));
     }
 
+    static List<Sample> quotas() {
+        Quota quota = new Quota(Kind.TOPIC, "t", Map.of(Rate.BYTES_OUT, Long.MAX_VALUE, Rate.MESSAGES_IN, 5L));
+        return List.of(new Sample(
+                RecordType.SET_QUOTA,
+                "010005544f50494300017400000002000b4d455353414745535f494e0000000000000005000942595445535f4f55547fffffffffffffff",
+                quota.toRecord()));
+    }
+
     static List<Sample> all() {
-        return Stream.of(topicsGroupsAndOffsets(), locksAndResets(), pops(), transactionsAndTimers(), sends(), users())
+        return Stream.of(
+                        topicsGroupsAndOffsets(),
+                        locksAndResets(),
+                        pops(),
+                        transactionsAndTimers(),
+                        sends(),
+                        users(),
+                        quotas())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -5,12 +5,16 @@ import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.lock.LockModel;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.lock.QueueLock;
+import io.ringmq.broker.quota.Quota;
 import io.ringmq.broker.state.ApplyResult.AppendedMessage;
 import io.ringmq.broker.state.ApplyResult.Applied;
 import io.ringmq.broker.state.ApplyResult.OffsetsCommitted;
 import io.ringmq.broker.state.ApplyResult.Reason;
 import io.ringmq.broker.state.ApplyResult.Rejected;
 import io.ringmq.broker.state.ApplyResult.Skipped;
+import io.ringmq.remoting.cluster.QuotaRules;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.store.key.KeyPosition;
 import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.queue.QueueEntry;
@@ -34,6 +38,9 @@ final class RingModel implements RingView, LockView {
     private final Map<String, Map<TopicQueue, Long>> offsets = new TreeMap<>();
     /** The groups and queues that have a pending reset. The offset in each element is 0. */
     private final Set<OffsetCommit> resets = new HashSet<>();
+
+    /** The limits of quotas, by their kind and name. */
+    private final Map<List<Object>, Map<Rate, Long>> quotas = new HashMap<>();
 
     final LockModel locks = new LockModel();
     /** The former consumers of each deleted topic. */
@@ -131,6 +138,7 @@ final class RingModel implements RingView, LockView {
             return new Applied(false);
         }
         topicVersion++;
+        quotas.remove(List.of(Kind.TOPIC, topic));
         former.put(topic, groupsConsuming(topic).stream().sorted().toList());
         queues.keySet().removeIf(queue -> queue.topic().equals(topic));
         offsets.values()
@@ -151,6 +159,7 @@ final class RingModel implements RingView, LockView {
 
     ApplyResult deleteGroup(String group, boolean removeOffsets) {
         boolean existed = groups.remove(group) != null;
+        quotas.remove(List.of(Kind.GROUP, group));
         boolean forgot = removeOffsets && offsets.remove(group) != null;
         if (removeOffsets) {
             former.replaceAll((topic, groups) ->
@@ -158,6 +167,23 @@ final class RingModel implements RingView, LockView {
         }
         resets.removeIf(reset -> removeOffsets && reset.group().equals(group));
         return new Applied(existed || forgot);
+    }
+
+    ApplyResult setQuota(Quota change) {
+        if (!(change.kind() == Kind.TOPIC && topics.containsKey(change.name()))
+                && !(change.kind() == Kind.GROUP && groups.containsKey(change.name()))) {
+            return new Skipped();
+        }
+        Map<Rate, Long> limits = quotas.computeIfAbsent(List.of(change.kind(), change.name()), any -> new HashMap<>());
+        Map<Rate, Long> before = Map.copyOf(limits);
+        change.limits()
+                .forEach((rate, limit) ->
+                        limits.compute(rate, (any, old) -> limit == QuotaRules.UNLIMITED ? null : limit));
+        return new Applied(!limits.equals(before));
+    }
+
+    Quota quota(Kind kind, String name) {
+        return new Quota(kind, name, quotas.getOrDefault(List.of(kind, name), Map.of()));
     }
 
     ApplyResult condition(OffsetCondition condition) {

@@ -3,8 +3,10 @@ package io.ringmq.broker.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.broker.lock.LockView;
+import io.ringmq.broker.quota.Quota;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyResult.Rejected;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.store.key.KeyPosition;
 import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.simulation.Seeds;
@@ -19,7 +21,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,8 +139,8 @@ class RingStateSimulationTest {
             RingModel model = log.fold(state.shared().appliedIndex());
             model.logStartsAt(logStart.get());
             assertEquals(
-                    describe(model, model),
-                    describe(state.shared(), state.locks()),
+                    describe(model, model) + describeQuotas(model::quota),
+                    describe(state.shared(), state.locks()) + describeQuotas(state.quotas()::find),
                     "state as of entry " + state.shared().appliedIndex());
         }
     }
@@ -189,6 +193,13 @@ class RingStateSimulationTest {
             }
         }
         return text.toString();
+    }
+
+    private static List<Quota> describeQuotas(BiFunction<Kind, String, Quota> find) {
+        return Stream.of(Kind.values())
+                .flatMap(kind -> (kind == Kind.TOPIC ? RandomLog.TOPICS : RandomLog.GROUPS)
+                        .stream().map(name -> find.apply(kind, name)))
+                .toList();
     }
 
     private static void describeLocks(RingView view, LockView locks, String group, StringBuilder text) {

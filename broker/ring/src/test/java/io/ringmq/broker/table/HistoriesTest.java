@@ -103,6 +103,23 @@ class HistoriesTest {
         }
     }
 
+    /** A table gets such versions from a ring that was restored with a wrong clock. */
+    @Test
+    void aRestoreRaisesVersionsThatAreAheadOfTheClock() {
+        long ahead = 1L << 52;
+        ring.propose(new RingHistory.RaiseVersions("t", ahead).toRecord());
+        ring.propose(new RingHistory.RaiseVersions("deleted", ahead).toRecord());
+        recreate();
+        assertEquals(ahead + 1, write(ring, put("t", "lock", "ada")));
+
+        restore();
+
+        long lost = ahead + 1_000_000_000;
+        assertTrue(write(ring, put("t", "lock", "bob")) > lost);
+        TestTables.create(ring, "deleted", 1);
+        assertTrue(write(ring, put("deleted", "lock", "bob")) > lost);
+    }
+
     @Test
     void aRestoreKeepsTheVersionsOfKeysAndRaisesAllLaterOnes() {
         write(ring, put("t", "kept", "v"));
@@ -127,6 +144,17 @@ class HistoriesTest {
         ring.propose(RingHistory.RaiseIncarnation.after(first, 1_000, true).toRecord());
 
         assertTrue(write(ring, put("t", "k", "v")) > before + 1_000_000_000_000L);
+    }
+
+    @Test
+    void restoresKeepTheOrigin() {
+        RingHistory history = ring.parts().shared().history();
+        long founded = history.incarnation();
+        assertEquals(founded, history.origin());
+
+        assertTrue(restore() < restore());
+
+        assertEquals(founded, history.origin());
     }
 
     @Test

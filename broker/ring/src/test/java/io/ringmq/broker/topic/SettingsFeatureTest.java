@@ -55,6 +55,33 @@ class SettingsFeatureTest {
     }
 
     @Test
+    void onlyARingWithoutWritableTopicsClosesAndThenRefusesEverySend() {
+        change("autoCreateTopicEnable=true").response(ResponseCode.SUCCESS);
+        change("ringStage=retired").response(ResponseCode.INVALID_PARAMETER);
+        change("ringStage=gone").response(ResponseCode.INVALID_PARAMETER);
+        change("ringStage=closed").response(ResponseCode.SUCCESS);
+        ring.send("new", "a", "").response(ResponseCode.NO_PERMISSION);
+
+        ring.createTopic("t", 1);
+        change("ringStage=retired").response(ResponseCode.INVALID_PARAMETER);
+        assertShown("ringStage=closed");
+
+        change("ringStage=").response(ResponseCode.SUCCESS);
+        change("ringStage=closed").response(ResponseCode.INVALID_PARAMETER);
+        ring.send("t", "a", "").response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void theEpochOfMovesOnlyRisesByOne() {
+        assertShown("moveEpoch=0");
+        change("moveEpoch=1").response(ResponseCode.SUCCESS);
+        change("moveEpoch=1").response(ResponseCode.INVALID_PARAMETER);
+        change("moveEpoch=").response(ResponseCode.INVALID_PARAMETER);
+        change("moveEpoch=two").response(ResponseCode.INVALID_PARAMETER);
+        assertShown("moveEpoch=1");
+    }
+
+    @Test
     void aChangeOfMoreThan64KiBIsNotRead() {
         change("fileReservedTime=100\n".repeat(4_000)).response(ResponseCode.INVALID_PARAMETER);
         assertShown("fileReservedTime=72");

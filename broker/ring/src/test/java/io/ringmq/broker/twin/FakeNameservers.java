@@ -28,6 +28,14 @@ public final class FakeNameservers implements Nameservers {
     /** The requests that the second nameserver has not responded to. */
     public final List<CompletableFuture<Command>> unanswered = new ArrayList<>();
 
+    /** The addresses whose connection was closed, once for each time. */
+    public final List<String> disconnected = new ArrayList<>();
+
+    @Override
+    public void disconnect(String address) {
+        disconnected.add(address);
+    }
+
     @Override
     public List<String> addresses() {
         return List.of(DOWN, UP);

@@ -5,7 +5,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.grpc.transport.Method.AbortReason;
 import java.util.List;
 import java.util.Objects;
@@ -217,7 +217,7 @@ final class ChannelExchange implements Exchange {
             write(messages);
             call.close(Status.OK, new Metadata());
         } else {
-            refuse(AbortReason.BUSY, Call.NO_MEMORY);
+            refuse(AbortReason.BUSY, CallMemory.NO_MEMORY);
         }
     }
 

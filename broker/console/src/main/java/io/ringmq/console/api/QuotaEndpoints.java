@@ -1,0 +1,73 @@
+package io.ringmq.console.api;
+
+import io.ringmq.console.cluster.NodeReply;
+import io.ringmq.console.cluster.RequestScopedClient;
+import io.ringmq.remoting.body.QuotaBody;
+import io.ringmq.remoting.cluster.QuotaRules;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import io.ringmq.server.settings.ByteSize;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The endpoints for quotas, which each ring stores and enforces separately. */
+final class QuotaEndpoints {
+    private static final int MAX_OFFSET = 50_000;
+
+    private QuotaEndpoints() {}
+
+    /** A quota in one ring, with its use at the leader. */
+    record RingQuota(String ring, QuotaBody quota) {}
+
+    static ResultPage<RingQuota> list(RequestScopedClient client, Parameters params) {
+        String search = params.text("search", "").toLowerCase(Locale.ROOT);
+        int offset = params.integer("offset", 0, MAX_OFFSET, 0);
+        List<RingQuota> all =
+                client
+                        .queryLeaders(client.ringNames(), ring -> QuotaRules.list(), QuotaBody::decodeList)
+                        .entrySet()
+                        .stream()
+                        .flatMap(ring -> ring.getValue().stream().map(quota -> new RingQuota(ring.getKey(), quota)))
+                        .filter(item ->
+                                item.quota.name().toLowerCase(Locale.ROOT).contains(search))
+                        .sorted(Comparator.comparing((RingQuota item) -> Kind.of(item.quota.kind()))
+                                .thenComparing(item -> item.quota.name()))
+                        .toList();
+        return ResultPage.of(
+                all.stream().skip(offset).limit(params.limit()).toList(), offset, all.size(), client.isComplete());
+    }
+
+    static ClusterChange set(RequestScopedClient client, Parameters params) {
+        Map<Rate, Long> limits = new EnumMap<>(Rate.class);
+        for (Rate rate : Rate.values()) {
+            if (params.has(rate.field())) {
+                limits.put(rate, params.converted(rate.field(), text -> limit(rate, text)));
+            }
+        }
+        Kind kind = params.converted("kind", Kind::of);
+        return apply(client, params, params.converted("name", name -> new QuotaRules.Change(kind, name, limits)));
+    }
+
+    private static long limit(Rate rate, String text) {
+        boolean isSize = rate.isBytes() && !text.equals(QuotaRules.UNLIMITED_TEXT);
+        long limit = isSize ? ByteSize.parse(text) : QuotaRules.parseLimit(text);
+        QuotaRules.requireLimit(limit);
+        return limit;
+    }
+
+    static ClusterChange delete(RequestScopedClient client, Parameters params) {
+        Kind kind = params.converted("kind", Kind::of);
+        return apply(client, params, params.converted("name", name -> QuotaRules.Change.deletion(kind, name)));
+    }
+
+    /** Applies a change in the rings that have the quota's owner. */
+    private static ClusterChange apply(RequestScopedClient client, Parameters params, QuotaRules.Change change) {
+        Map<String, NodeReply> replies = ClusterChange.sendToTargets(client, params, change.toRequest());
+        replies.values().removeIf(NodeReply::isNotFound);
+        return ClusterChange.requireAnySuccess(
+                client.requireFound(replies, change.kind().label(), change.name()));
+    }
+}

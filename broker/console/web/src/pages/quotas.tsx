@@ -1,0 +1,126 @@
+import { useState } from "preact/hooks";
+import type { Quota, QuotaUsage, RingQuota } from "../api/action-types";
+import { EVERY_MS, useApi, useSession } from "../api/hooks";
+import type { Page } from "../api/types";
+import { ChangeForm, Create } from "../components/change";
+import { Input, Search, Select, useSettled } from "../components/controls";
+import { type OpenDialog, useDialog } from "../components/dialog";
+import { Card, Heading, Loaded, Notice } from "../components/layout";
+import { column, figure, PagedTable, paging } from "../components/table";
+import { bytes, count } from "../format";
+import { t } from "../i18n/text";
+import { currentRoute } from "../route";
+import type { Values } from "../typed";
+
+const KINDS = { user: "User", topic: "Topic", group: "Group" } as const;
+const RATES = [
+  { field: "messagesIn", label: "Messages in", format: count, sent: true },
+  { field: "bytesIn", label: "Bytes in", format: bytes, sent: true },
+  { field: "messagesOut", label: "Messages out", format: count, sent: false },
+  { field: "bytesOut", label: "Bytes out", format: bytes, sent: false },
+] as const;
+
+const usage = ({ used, limit }: QuotaUsage, format: typeof count) =>
+  limit == null ? format(used) : t("{used} of {limit}", { used: format(used), limit: format(limit) });
+
+export function QuotasPage() {
+  const search = useSettled((currentRoute().query.search ?? "").trim());
+  const quotas = useApi<Page<RingQuota>>("quotas", { search, ...paging() }, EVERY_MS.lists);
+  const [dialog, open] = useDialog();
+  const { mayChange } = useSession();
+  return (
+    <>
+      <Heading title={t("Quotas")}>
+        <Create label="Set a quota">
+          <QuotaForm />
+        </Create>
+      </Heading>
+      <Card>
+        <p class="muted">{t("Use and limits are per second. Each ring enforces a quota by itself.")}</p>
+        <div class="row">
+          <Search />
+        </div>
+        <Loaded from={quotas}>
+          {(page) => (
+            <PagedTable<RingQuota>
+              label={t("Quotas")}
+              page={page}
+              id={({ ring, quota }) => `${quota.kind} ${quota.name} ${ring}`}
+              columns={[
+                column("Name", ({ quota }) => quota.name),
+                column("Type", ({ quota }) => t(KINDS[quota.kind])),
+                column("Ring", ({ ring }) => ring),
+                ...RATES.map(({ field, label, format }) =>
+                  figure<RingQuota>(label, ({ quota }) => usage(quota[field], format)),
+                ),
+                figure("Delayed requests", ({ quota }) => count(quota.delayed)),
+                figure("Refused requests", ({ quota }) => count(quota.refused)),
+                ...(mayChange ? [figure<RingQuota>("Change", (row) => <QuotaActions row={row} open={open} />)] : []),
+              ]}
+            />
+          )}
+        </Loaded>
+        {dialog}
+      </Card>
+    </>
+  );
+}
+
+/** The table owns the dialogs, because a row may disappear while its dialog is open. */
+function QuotaActions({ row, open }: { row: RingQuota; open: OpenDialog }) {
+  const { kind, name } = row.quota;
+  const removal = (
+    <ChangeForm
+      action="delete-quota"
+      label="Delete"
+      done={t("The quota was deleted.")}
+      request={() => ({ kind, name })}
+      danger
+    >
+      <Notice tone="warn">{t("The limits of {name} are lifted in all rings.", { name })}</Notice>
+    </ChangeForm>
+  );
+  return (
+    <div class="row end unwrapped">
+      <button type="button" onClick={() => open(t("Change {name}", { name }), <QuotaForm quota={row.quota} />)}>
+        {t("Change")}
+      </button>
+      <button type="button" class="danger" onClick={() => open(t("Delete the quota of {name}", { name }), removal)}>
+        {t("Delete")}
+      </button>
+    </div>
+  );
+}
+
+function QuotaForm({ quota }: { quota?: Quota }) {
+  const [kind, setKind] = useState<string>(quota?.kind ?? "topic");
+  const rates = RATES.filter(({ sent }) => !sent || kind !== "group");
+  // A form that starts empty does not show the limits that exist, so it lifts none of them.
+  const ifEmpty = quota ? "unlimited" : undefined;
+  const request = (values: Values) => ({
+    kind,
+    name: values.name?.trim(),
+    ...Object.fromEntries(rates.map(({ field }) => [field, values[field]?.trim() || ifEmpty])),
+  });
+  return (
+    <ChangeForm action="set-quota" label="Save" done={t("The quota was saved.")} request={request}>
+      <div class="fields">
+        {!quota && (
+          <Select
+            label="Type"
+            value={kind}
+            options={Object.entries(KINDS).map(([value, text]) => [value, t(text)])}
+            onChange={setKind}
+          />
+        )}
+        <Input label="Name" name="name" defaultValue={quota?.name} readOnly={Boolean(quota)} required wide />
+      </div>
+      <div class="fields">
+        {rates.map(({ field, label }) => (
+          <Input key={field} label={label} name={field} defaultValue={String(quota?.[field].limit ?? "")} />
+        ))}
+      </div>
+      <small>{t("Each limit is per second, and is set in all rings. Bytes may have a unit, as in 10MiB.")}</small>
+    </ChangeForm>
+  );
+}

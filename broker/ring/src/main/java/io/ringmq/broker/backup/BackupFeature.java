@@ -1,0 +1,185 @@
+package io.ringmq.broker.backup;
+
+import io.ringmq.backup.format.BackupId;
+import io.ringmq.backup.upload.BackupSource;
+import io.ringmq.backup.upload.BackupStatus;
+import io.ringmq.backup.upload.RingBackup;
+import io.ringmq.broker.call.Outcome;
+import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.retention.BackupHold;
+import io.ringmq.broker.runtime.BackupTarget;
+import io.ringmq.broker.runtime.Feature;
+import io.ringmq.broker.runtime.FeatureHandlers;
+import io.ringmq.broker.runtime.RingRuntime;
+import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.LeaderAddress;
+import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.time.Timer;
+import io.ringmq.raft.RaftGroup;
+import io.ringmq.raft.snapshot.Snapshots;
+import io.ringmq.server.admin.ReplicaStatusBody;
+import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.record.ProposedRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the ring's {@link RingBackup} on this replica, and reports it to retention and operators. It serves no request. */
+public final class BackupFeature implements Feature {
+    private final RaftGroup group;
+    private final SharedState state;
+    private final Proposals proposals;
+    private final RingRuntime runtime;
+    private final @Nullable RingBackup backup;
+    private final Timer.Timeout ticks;
+    private volatile long raisingTerm;
+    private volatile boolean closed;
+
+    /** Creates the feature, which does nothing if the runtime has no {@link BackupTarget}. */
+    public BackupFeature(RaftGroup group, SharedState state, Proposals proposals, RingRuntime runtime) {
+        this.group = group;
+        this.state = state;
+        this.proposals = proposals;
+        this.runtime = runtime;
+        BackupTarget target = runtime.backup();
+        RingBackup created = target == null
+                ? null
+                : new RingBackup(
+                        target.store(),
+                        new Source(),
+                        target.options(),
+                        target.executor(),
+                        runtime.clock(),
+                        runtime.uptimeMs());
+        backup = created;
+        ticks = created == null
+                ? () -> {}
+                : runtime.timer().every("the backup", created.tickMs(), runtime.executor(), () -> {
+                    beginFirstIncarnation();
+                    created.tick();
+                });
+    }
+
+    @Override
+    public void register(FeatureHandlers table) {}
+
+    /** Gives an incarnation to a ring that was founded before feature level 4, because the backup is named after it. */
+    private void beginFirstIncarnation() {
+        long term = group.term();
+        if (!lacksIncarnation() || !group.isLeader() || !isAnnounced() || raisingTerm == term) {
+            return;
+        }
+        raisingTerm = term;
+        // The barrier waits for the rest of the entry that raised the level, which may have an incarnation.
+        group.readBarrier().whenCompleteAsync((none, failure) -> raise(failure == null), runtime.executor());
+    }
+
+    private void raise(boolean isCurrent) {
+        if (!isCurrent || !lacksIncarnation()) {
+            raisingTerm = 0;
+            return;
+        }
+        ProposedRecord record = RingHistory.RaiseIncarnation.after(
+                        0, runtime.clock().millis(), false)
+                .toRecord();
+        proposals.propose(List.of(record), Outcome.of(results -> {}, reason -> raisingTerm = 0));
+    }
+
+    private boolean hasLevel() {
+        return state.featureLevel() >= FeatureLevel.LEVEL_4;
+    }
+
+    private boolean lacksIncarnation() {
+        return hasLevel() && state.history().incarnation() == 0;
+    }
+
+    /** Returns whether the first entry of the current leader is applied, which raises the incarnation after a restore. */
+    private boolean isAnnounced() {
+        LeaderAddress address = state.leaderAddress();
+        return address != null && address.term() == group.term();
+    }
+
+    /** Returns the part of the log that retention must keep. */
+    public BackupHold hold() {
+        BackupTarget target = runtime.backup();
+        // Below the level no backup exists, so nothing can be missing from it.
+        return backup == null || target == null || !hasLevel()
+                ? BackupHold.NONE
+                : new BackupHold(backup.pendingOffset(), target.allowsGaps());
+    }
+
+    /** Returns this replica's view of the backup, or null if the node has no {@code backupUrl}. */
+    public ReplicaStatusBody.@Nullable BackupView status() {
+        if (backup == null) {
+            return null;
+        }
+        BackupStatus status = backup.status();
+        return new ReplicaStatusBody.BackupView(
+                status.backup() == null ? null : status.backup().directory(),
+                status.restorable(),
+                status.ageMs(),
+                status.pendingBytes(),
+                status.holes(),
+                hasLevel() || !isAnnounced()
+                        ? status.problem()
+                        : "a backup needs feature level 4; upgrade all nodes and run ringmq admin finalize");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        ticks.cancel();
+        if (backup != null) {
+            backup.close();
+        }
+    }
+
+    private final class Source implements BackupSource {
+        @Override
+        public @Nullable BackupId id() {
+            if (!isAnnounced()) {
+                return null;
+            }
+            long incarnation = state.history().incarnation();
+            return incarnation == 0
+                    ? null
+                    : new BackupId(group.name(), state.history().origin(), incarnation);
+        }
+
+        @Override
+        public long leadingTerm() {
+            long term = group.term();
+            return !closed && group.isLeader() && group.term() == term ? term : 0;
+        }
+
+        @Override
+        public CommitLog log() {
+            return group.log();
+        }
+
+        @Override
+        public long committedIndex() {
+            // The state does not count Raft's own entries, with which a snapshot can end.
+            long raftIndex = group.isLeader() ? group.status().progress().appliedIndex() : 0;
+            return Math.max(
+                    state.appliedIndex(), Math.min(raftIndex, group.log().lastIndex()));
+        }
+
+        @Override
+        public CompletableFuture<Void> readBarrier() {
+            // The barrier may complete on a thread of Raft.
+            return group.readBarrier().thenRunAsync(() -> {}, runtime.executor());
+        }
+
+        @Override
+        public Snapshots snapshots() {
+            return group.snapshots();
+        }
+
+        @Override
+        public void repair(long damagedOffset) {
+            boolean unused = group.tryRepair(damagedOffset);
+        }
+    }
+}

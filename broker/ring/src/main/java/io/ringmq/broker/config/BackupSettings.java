@@ -1,0 +1,73 @@
+package io.ringmq.broker.config;
+
+import io.ringmq.backup.store.StoreUrl;
+import io.ringmq.server.settings.SettingKey;
+import io.ringmq.server.settings.Settings;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The settings of the backup to an object store.
+ *
+ * @param url the store, or empty if there is no backup
+ * @param allowsGaps whether a full disk is cleaned even of log that has not been uploaded
+ */
+public record BackupSettings(Optional<StoreUrl> url, int windowHours, int intervalMs, boolean allowsGaps) {
+    private static final SettingKey<Optional<StoreUrl>> URL = SettingKey.plain(
+            "backupUrl",
+            "none",
+            "s3://BUCKET/PREFIX with options, file:/DIRECTORY, or none",
+            "Where the rings are [backed up](../how-to/backup.md), the same on every node. The options are"
+                    + " ?region=NAME&endpoint=URL&pathStyle=BOOLEAN&credentials=SOURCE; the source is environment"
+                    + " (default), profile, instance, container or web-identity. All nodes must share a directory.",
+            BackupSettings::parseUrl);
+    private static final SettingKey<Integer> WINDOW_HOURS = SettingKey.time(
+            "backupWindowHours",
+            48,
+            "h",
+            1,
+            35 * 24,
+            "How far back a ring can be restored. Older restore points are deleted from the backup.");
+    private static final SettingKey<Integer> INTERVAL_MS = SettingKey.time(
+            "backupIntervalMs",
+            5_000,
+            "ms",
+            1_000,
+            600_000,
+            "Milliseconds between two restore points. Each is one upload per ring.");
+    private static final SettingKey<String> WHEN_DISK_FULL = SettingKey.plain(
+            "backupWhenDiskFull",
+            "refuse",
+            "refuse or gap",
+            "What happens when the disk fills with log that has not been uploaded. refuse keeps it and rejects messages."
+                    + " gap deletes it above diskSpaceCleanForciblyRatio, and that period cannot be restored.",
+            BackupSettings::parsePolicy);
+    static final KeyGroup KEYS = new KeyGroup("Backup", URL, WINDOW_HOURS, INTERVAL_MS, WHEN_DISK_FULL);
+
+    static BackupSettings of(Settings values) {
+        return new BackupSettings(
+                values.get(URL),
+                values.get(WINDOW_HOURS),
+                values.get(INTERVAL_MS),
+                values.get(WHEN_DISK_FULL).equals("gap"));
+    }
+
+    private static Optional<StoreUrl> parseUrl(String text) {
+        if (text.equalsIgnoreCase("none")) {
+            return Optional.empty();
+        }
+        StoreUrl url = StoreUrl.parse(text);
+        if (url instanceof StoreUrl.Directory directory && !directory.path().isAbsolute()) {
+            throw new IllegalArgumentException("write the absolute path of the directory, as file:/DIRECTORY");
+        }
+        return Optional.of(url);
+    }
+
+    private static String parsePolicy(String text) {
+        String policy = text.toLowerCase(Locale.ROOT);
+        if (!policy.equals("refuse") && !policy.equals("gap")) {
+            throw new IllegalArgumentException("'" + text + "' is neither refuse nor gap");
+        }
+        return policy;
+    }
+}

@@ -1,0 +1,346 @@
+package io.ringmq.broker.quota;
+
+import static io.ringmq.remoting.cluster.QuotaRules.MAX_DELAY_MS;
+import static io.ringmq.remoting.cluster.QuotaRules.MAX_ONEWAY_DELAY_MS;
+
+import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.Outcome;
+import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.call.WaitingRequests;
+import io.ringmq.broker.time.Timer;
+import io.ringmq.remoting.cluster.QuotaRules.Kind;
+import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Slows the clients of this replica down to their quotas, in any protocol. Thread-safe.
+ *
+ * <pre>
+ *  request        within its quotas   over a quota                        still over it after the longest delay
+ *  send, step     served              stored; the response is delayed     refused with OVER_QUOTA, a little later
+ *  one-way send   served              stored; its connection is paused    the same, after a much longer delay
+ *  pull, pop      a smaller batch     waits for its turn                  an empty result
+ *  watch          a smaller page      waits for its turn                  an empty page
+ *  table read     a smaller page      waits for its turn                  refused with OVER_QUOTA
+ * </pre>
+ *
+ * <p>A send is never held before it is stored, so sends keep their order. Messages are never held after they are
+ * popped, because their invisible time would run.
+ */
+public final class Throttle {
+    /** The delay of a refusal. Stock producers retry at once, up to three attempts within their timeout. */
+    static final long REFUSAL_DELAY_MS = 500;
+
+    private final Map<String, Limiter> users = new ConcurrentHashMap<>();
+    private final Map<String, Limiter> topics = new ConcurrentHashMap<>();
+    private final Map<String, Limiter> groups = new ConcurrentHashMap<>();
+    private final WaitingRequests<Limiter, WaitingRequests.Held> waiting;
+    private final Clock clock;
+    private final Timer timer;
+    private volatile boolean active;
+
+    /**
+     * The messages that a request stores in one topic.
+     *
+     * @param bytes the size of their bodies and properties
+     */
+    public record Inflow(String topic, long messages, long bytes) {}
+
+    /** The limit that is furthest behind. */
+    private record Delay(Limiter limiter, Rate rate, long ms) {}
+
+    /**
+     * Creates a throttle that follows a table.
+     *
+     * @param maxWaiting the maximum number of pulls and pops that wait for their turn
+     * @param clock a monotonic clock
+     */
+    public Throttle(QuotaTable table, int maxWaiting, Clock clock, Timer timer, ClientWorkers workers) {
+        this.clock = clock;
+        this.timer = timer;
+        waiting = new WaitingRequests<>(new WaitingRequests.Bounds(maxWaiting, maxWaiting), timer, workers);
+        table.watch(this::changed);
+    }
+
+    private void changed(Quota quota) {
+        Map<String, Limiter> limiters = limitersOf(quota.kind());
+        Limiter before = limiters.get(quota.name());
+        if (quota.limits().isEmpty()) {
+            limiters.remove(quota.name());
+        } else {
+            limiters.put(quota.name(), new Limiter(quota, before, clock));
+        }
+        active = !(users.isEmpty() && topics.isEmpty() && groups.isEmpty());
+        if (before != null) {
+            waiting.wake(before, held -> true);
+        }
+    }
+
+    private Map<String, Limiter> limitersOf(Kind kind) {
+        return switch (kind) {
+            case USER -> users;
+            case TOPIC -> topics;
+            case GROUP -> groups;
+        };
+    }
+
+    /** Returns whether the ring has any quota. If not, requests need not be measured. */
+    public boolean isActive() {
+        return active;
+    }
+
+    /** Returns the limiters, sorted by kind and name. */
+    public List<Limiter> limiters() {
+        return Stream.of(users, topics, groups)
+                .flatMap(byName -> new TreeMap<>(byName).values().stream())
+                .toList();
+    }
+
+    /** Returns how long a request that did not ask to wait may be delayed. */
+    public static long maxDelayMs(Call call) {
+        return Math.max(0, Math.min(MAX_DELAY_MS, call.remainingMs() / 2));
+    }
+
+    /**
+     * Counts the messages of a request that is about to be proposed, or of a reply.
+     *
+     * @return the outcome for the proposal to complete, or null if the request is refused through the given outcome
+     */
+    public <T> @Nullable Outcome<T> admit(Call call, List<Inflow> inflows, Outcome<T> outcome) {
+        Limiter user = userOf(call);
+        List<Limiter> limiters = Stream.concat(Stream.of(user), inflows.stream().map(in -> topics.get(in.topic)))
+                .filter(Objects::nonNull)
+                .toList();
+        if (inflows.isEmpty() || limiters.isEmpty()) {
+            return outcome;
+        }
+        long nowMs = clock.millis();
+        Delay before = longest(limiters, Rate.MESSAGES_IN, Rate.BYTES_IN, nowMs);
+        if (before != null && before.ms >= (call.isOneway() ? MAX_ONEWAY_DELAY_MS : MAX_DELAY_MS)) {
+            before.limiter.refused.increment();
+            delay(
+                    call,
+                    before.limiter,
+                    Math.min(REFUSAL_DELAY_MS, maxDelayMs(call)),
+                    () -> outcome.refused(refusal(before)));
+            return null;
+        }
+        for (Inflow inflow : inflows) {
+            store(user, inflow, nowMs);
+            store(topics.get(inflow.topic), inflow, nowMs);
+        }
+        Delay after = longest(limiters, Rate.MESSAGES_IN, Rate.BYTES_IN, nowMs);
+        if (after == null) {
+            return outcome;
+        }
+        after.limiter.delayed.increment();
+        outcome.throttled();
+        long untilMs = nowMs + Math.min(after.ms, call.isOneway() ? MAX_ONEWAY_DELAY_MS : maxDelayMs(call));
+        return outcome.after(
+                result -> delay(call, after.limiter, untilMs - clock.millis(), () -> outcome.done(result)));
+    }
+
+    private static void store(@Nullable Limiter limiter, Inflow inflow, long nowMs) {
+        if (limiter != null) {
+            limiter.use(Rate.MESSAGES_IN, inflow.messages, nowMs);
+            limiter.use(Rate.BYTES_IN, inflow.bytes, nowMs);
+        }
+    }
+
+    /**
+     * Delays a response. Meanwhile the request counts as a long poll if there is memory for that, so that it does not
+     * hold up the other requests of its connection. A one-way request is meant to hold them up.
+     */
+    private void delay(Call call, Limiter limiter, long delayMs, Runnable respond) {
+        if (delayMs <= 0
+                || limitersOf(limiter.quota().kind()).get(limiter.quota().name()) != limiter) {
+            respond.run();
+            return;
+        }
+        if (!call.isOneway()) {
+            var unused = call.mayWait();
+        }
+        // A long delay is taken in steps, so that a change of the quota ends it.
+        long stepMs = Math.min(delayMs, MAX_DELAY_MS);
+        Timer.Timeout unused = timer.after(stepMs, () -> delay(call, limiter, delayMs - stepMs, respond));
+    }
+
+    private static Refusal refusal(Delay delay) {
+        Quota quota = delay.limiter.quota();
+        boolean isIn = delay.rate.isIn();
+        return new Refusal(
+                Refusal.Reason.OVER_QUOTA,
+                (isIn ? "not stored: " : "not read: ") + quota.kind().label() + " " + quota.name()
+                        + " is over its quota of "
+                        + quota.limits().get(delay.rate) + (delay.rate.isBytes() ? " bytes" : " messages")
+                        + " a second; " + (isIn ? "send" : "read")
+                        + " again more slowly, or raise the quota with 'ringmq quota set'");
+    }
+
+    private @Nullable Limiter userOf(Call call) {
+        String user = users.isEmpty() ? null : call.caller().user();
+        return user == null ? null : users.get(user);
+    }
+
+    /** Returns the longest delay, or null if there is none. It also refills the buckets, so it precedes each charge. */
+    private static @Nullable Delay longest(List<Limiter> limiters, Rate messages, Rate bytes, long nowMs) {
+        Delay longest = null;
+        for (Limiter limiter : limiters) {
+            long forMessages = limiter.delayMs(messages, nowMs);
+            long forBytes = limiter.delayMs(bytes, nowMs);
+            long ms = Math.max(forMessages, forBytes);
+            if (ms > (longest == null ? 0 : longest.ms)) {
+                longest = new Delay(limiter, ms == forMessages ? messages : bytes, ms);
+            }
+        }
+        return longest;
+    }
+
+    /**
+     * Returns the quotas that apply to a pull, a pop or the read of a table now, or null if there are none.
+     *
+     * @param group null for a table
+     */
+    public @Nullable Outflow outflow(Call call, @Nullable String group, String topic) {
+        if (!active) {
+            return null;
+        }
+        List<Limiter> limiters = Stream.of(userOf(call), topics.get(topic), group == null ? null : groups.get(group))
+                .filter(Objects::nonNull)
+                .toList();
+        return limiters.isEmpty() ? null : new Outflow(call, limiters);
+    }
+
+    /** Wakes the pulls and pops that wait for their turn, so that each can learn that it is at the wrong node. */
+    void wakeAll() {
+        waiting.wakeAll();
+    }
+
+    void disconnected(ClientEndpoint client) {
+        waiting.disconnected(client);
+    }
+
+    /**
+     * The quotas of one attempt of a pull or pop. An attempt that must wait reserves what it has found, so later ones
+     * wait longer, and consumers are served in the order of their arrival.
+     */
+    public final class Outflow {
+        private final Call call;
+        private final List<Limiter> limiters;
+
+        private Outflow(Call call, List<Limiter> limiters) {
+            this.call = call;
+            this.limiters = limiters;
+        }
+
+        public int maxMessages() {
+            return share(Rate.MESSAGES_OUT);
+        }
+
+        /** Returns the maximum size of a delivery, except that one message is always delivered. */
+        public int maxBytes() {
+            return share(Rate.BYTES_OUT);
+        }
+
+        private int share(Rate rate) {
+            int share = Integer.MAX_VALUE;
+            for (Limiter limiter : limiters) {
+                share = Math.min(share, limiter.share(rate));
+            }
+            return share;
+        }
+
+        /**
+         * Counts messages that are about to be delivered, or returns false if they must {@linkplain #await wait}.
+         *
+         * @param hasTurn whether the request has waited for its turn
+         */
+        public boolean tryDeliver(long messages, long bytes, boolean hasTurn) {
+            long nowMs = clock.millis();
+            if (longest(limiters, Rate.MESSAGES_OUT, Rate.BYTES_OUT, nowMs) != null && !hasTurn) {
+                return false;
+            }
+            for (Limiter limiter : limiters) {
+                limiter.use(Rate.MESSAGES_OUT, messages, nowMs);
+                limiter.use(Rate.BYTES_OUT, bytes, nowMs);
+            }
+            return true;
+        }
+
+        /** Counts and returns the refusal of a read that has no empty result, and whose turn has not come in time. */
+        public Refusal refuse() {
+            Delay delay = longest(limiters, Rate.MESSAGES_OUT, Rate.BYTES_OUT, clock.millis());
+            if (delay == null) {
+                return new Refusal(Refusal.Reason.OVER_QUOTA, "not read: a quota has delayed this read; read again");
+            }
+            delay.limiter.refused.increment();
+            return refusal(delay);
+        }
+
+        /**
+         * Holds the request until its turn, or for a while if its turn would come too late.
+         *
+         * @param retry makes the next attempt on a worker, and receives whether it is the request's turn
+         * @param dropped runs instead if the client disconnects; must not block
+         * @return false if too many requests wait, and this one is not held
+         */
+        public boolean await(long messages, long bytes, long maxWaitMs, Consumer<Boolean> retry, Runnable dropped) {
+            Delay delay = longest(limiters, Rate.MESSAGES_OUT, Rate.BYTES_OUT, clock.millis());
+            Limiter slowest = delay == null ? limiters.get(0) : delay.limiter;
+            long delayMs = delay == null ? 0 : delay.ms;
+            boolean inTime = delayMs <= maxWaitMs;
+            Turn turn = new Turn(slowest, inTime ? messages : 0, inTime ? bytes : 0, retry, dropped);
+            slowest.delayed.increment();
+            turn.reserve(1);
+            boolean held = waiting.hold(slowest, inTime ? delayMs : Math.min(maxWaitMs, MAX_DELAY_MS), call, turn);
+            if (!held) {
+                turn.reserve(-1);
+            }
+            return held;
+        }
+    }
+
+    /**
+     * A waiting pull or pop. It reserves only from the quota that it waits for, so that it does not hold up clients
+     * which share just another quota with it.
+     *
+     * @param messages the reserved messages; 0 if the request does not wait long enough for a turn
+     */
+    private record Turn(Limiter limiter, long messages, long bytes, Consumer<Boolean> retry, Runnable onDrop)
+            implements WaitingRequests.Held {
+        /** Makes the reservation for 1, and cancels it for -1. */
+        void reserve(int sign) {
+            limiter.waiting.addAndGet(sign);
+            limiter.reserve(Rate.MESSAGES_OUT, sign * messages);
+            limiter.reserve(Rate.BYTES_OUT, sign * bytes);
+        }
+
+        @Override
+        public void timedOut() {
+            reserve(-1);
+            retry.accept(messages > 0);
+        }
+
+        @Override
+        public void woken() {
+            reserve(-1);
+            retry.accept(false);
+        }
+
+        @Override
+        public void dropped() {
+            reserve(-1);
+            onDrop.run();
+        }
+    }
+}

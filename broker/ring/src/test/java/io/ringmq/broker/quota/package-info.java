@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.quota;
+
+import org.jspecify.annotations.NullMarked;
