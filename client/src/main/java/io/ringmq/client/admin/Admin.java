@@ -19,6 +19,7 @@ public final class Admin implements AutoCloseable {
     private final TableAdmin tables;
     private final Groups groups;
     private final Users users;
+    private final Quotas quotas;
     private final Messages messages;
     private final DeadLetters deadLetters;
     private final RingSettings settings;
@@ -29,6 +30,7 @@ public final class Admin implements AutoCloseable {
         tables = new TableAdmin(cluster);
         groups = new Groups(cluster);
         users = new Users(cluster);
+        quotas = new Quotas(cluster);
         messages = new Messages(cluster);
         deadLetters = new DeadLetters(cluster, messages);
         settings = new RingSettings(cluster);
@@ -71,6 +73,11 @@ public final class Admin implements AutoCloseable {
     /** Returns the operations on users and their rights. */
     public Users users() {
         return users;
+    }
+
+    /** Returns the operations on the quotas of users, topics and groups. */
+    public Quotas quotas() {
+        return quotas;
     }
 
     public DeadLetters deadLetters() {

@@ -96,9 +96,8 @@ public final class Messages {
             throw new IllegalArgumentException(
                     Failures.withReason("'" + offsetMessageId + "' is not an offset id", e), e);
         }
-        String address = location.host().getHostString() + ":" + location.host().getPort();
         RingResults<Optional<StoredMessage>> rings = cluster.each(ring -> at(ring, location.physicalOffset())
-                .filter(message -> ring.hasReplicaAt(address) || wasStoredAs(ring, message, offsetMessageId)));
+                .filter(message -> ring.hasReplicaAt(location.host()) || wasStoredAs(ring, message, offsetMessageId)));
         Optional<StoredMessage> found =
                 rings.values().values().stream().flatMap(Optional::stream).findFirst();
         if (found.isEmpty()) {

@@ -14,6 +14,7 @@ import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +50,7 @@ final class RingAdminClient {
 
     private final BrokerData brokerData;
     private final LeaderCalls calls;
+    private final ClientNetwork network;
     private final Waiter waiter;
     private final RingDirectory directory;
     private final long timeoutMs;
@@ -56,6 +58,7 @@ final class RingAdminClient {
     RingAdminClient(BrokerData brokerData, ClientNetwork network, RingDirectory directory, long timeoutMs) {
         this.brokerData = brokerData;
         this.calls = network.calls();
+        this.network = network;
         this.waiter = network.waiter();
         this.directory = directory;
         this.timeoutMs = timeoutMs;
@@ -69,8 +72,13 @@ final class RingAdminClient {
         return brokerData.cluster();
     }
 
-    boolean hasReplicaAt(String address) {
-        return brokerData.brokerAddrs().containsValue(address);
+    /** Returns whether a listed replica has this address. It looks up the names of those with the same port. */
+    boolean hasReplicaAt(InetSocketAddress address) {
+        String port = ":" + address.getPort();
+        return brokerData.brokerAddrs().values().stream()
+                .filter(replica -> replica.endsWith(port))
+                .anyMatch(replica ->
+                        network.resolvesTo(replica.substring(0, replica.lastIndexOf(':')), address.getAddress()));
     }
 
     /** See {@link RingDirectory#requireNoOtherRings}. */

@@ -1,6 +1,7 @@
 package io.ringmq.client.call;
 
 import io.ringmq.client.internal.Internal;
+import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.transport.Timeouts;
 import java.util.Set;
 
@@ -22,6 +23,9 @@ public record CallLimits(
      */
     public static final int MAX_ATTEMPTS = 4_096;
 
+    /** The time that an attempt needs under a quota: the longest delay, and as much again for a busy node. */
+    public static final long THROTTLED_ATTEMPT_MS = 2 * QuotaRules.MAX_DELAY_MS;
+
     public CallLimits {
         retriedCodes = Set.copyOf(retriedCodes);
     }
@@ -34,6 +38,12 @@ public record CallLimits(
     /** Creates limits with at most {@value #MAX_ATTEMPTS} attempts. */
     public CallLimits(long timeoutMs, long attemptTimeoutMs, Set<Integer> retriedCodes) {
         this(timeoutMs, attemptTimeoutMs, retriedCodes, MAX_ATTEMPTS);
+    }
+
+    /** Returns a copy whose attempts outlast the delay by a quota. */
+    public CallLimits throttled() {
+        long attemptMs = Math.max(attemptTimeoutMs, THROTTLED_ATTEMPT_MS);
+        return new CallLimits(timeoutMs, attemptMs, retriedCodes, maxAttempts, transferTimeoutMs);
     }
 
     /** Returns a copy without a limit on attempts. */

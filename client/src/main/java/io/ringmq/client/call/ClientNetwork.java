@@ -11,6 +11,7 @@ import io.ringmq.remoting.transport.ClientTls;
 import io.ringmq.remoting.transport.ClientTransport;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.Timeouts;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -198,6 +199,11 @@ public final class ClientNetwork implements AutoCloseable {
     }
 
     /** Closes every connection and stops the threads. Pending calls fail. */
+    /** See {@link ClientTransport#resolvesTo}. */
+    public boolean resolvesTo(String host, InetAddress address) {
+        return client.resolvesTo(host, address);
+    }
+
     @Override
     public void close() {
         timer.shutdownNow();

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call with its retries, organized in rounds. A round tries every replica once. It prefers another broker name if
  * the source offers one, and the learned leader within a ring. A redirect to an address that has not failed in this
- * round is followed immediately. After a round, the call backs off and refreshes the route.
+ * round is followed immediately. After a round, the call backs off and, unless only quotas have refused it,
+ * refreshes the route.
  *
  * <p>The steps of a call never run concurrently. Each runs on the thread that delivered the last response.
  */
@@ -43,6 +44,8 @@ final class LeaderCall implements LeaderCalls.InRounds {
     private int attempts;
     private int rounds;
     private int forbiddenAttempts;
+    private boolean roundHadFailure;
+    private boolean roundWasOverQuota;
     private @Nullable Command lastResponse;
     /** The name of the ring that sent the last response. */
     private String lastRing = "";
@@ -137,11 +140,12 @@ final class LeaderCall implements LeaderCalls.InRounds {
         }
         RetryDecision decision = RetryDecision.of(response, limits.retriedCodes());
         if (decision.kind() == RetryDecision.Kind.FINAL) {
-            if (!failedAddresses.isEmpty() && LeaderFields.isRedirectable(target.request())) {
-                // This node is the leader, so the next call need not try the others first.
-                calls.routes().learnLeader(brokerName, address);
-            }
+            servedBy(target, address);
             result.complete(response);
+            return;
+        }
+        if (response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
+            overQuota(routes, target, address, response);
             return;
         }
         if (response.code() == ResponseCode.NO_PERMISSION && response.fields().containsKey(Gate.REFUSED_FIELD)) {
@@ -157,7 +161,33 @@ final class LeaderCall implements LeaderCalls.InRounds {
         attempt(routes);
     }
 
+    private void servedBy(Target target, String address) {
+        if (!failedAddresses.isEmpty() && LeaderFields.isRedirectable(target.request())) {
+            // This node is the leader, so the next call need not try the others first.
+            calls.routes().learnLeader(target.brokerName(), address);
+        }
+    }
+
+    /**
+     * Skips the rest of a ring whose quota has refused the request. The call ends while a delayed response could still
+     * arrive in time, because it would otherwise report this refusal for a message that the next attempt has stored.
+     */
+    private void overQuota(TopicRouting routes, Target target, String address, Command response) {
+        if (deadlineMs - calls.nowMs() < CallLimits.THROTTLED_ATTEMPT_MS) {
+            result.complete(response);
+            return;
+        }
+        servedBy(target, address);
+        recordResponse(target.brokerName(), response);
+        failedAddresses.add(address);
+        failedAddresses.addAll(routes.replicasOf(target.brokerName()));
+        avoidedBrokers.add(target.brokerName());
+        roundWasOverQuota = true;
+        attempt(routes);
+    }
+
     private void failed(String brokerName, String address) {
+        roundHadFailure = true;
         calls.routes().forgetLeader(brokerName, address);
         failedAddresses.add(address);
         avoidedBrokers.add(brokerName);
@@ -183,7 +213,10 @@ final class LeaderCall implements LeaderCalls.InRounds {
     public void nextRound() {
         guarded(() -> {
             if (calls.nowMs() < deadlineMs) {
-                route(true);
+                boolean refresh = roundHadFailure || !roundWasOverQuota;
+                roundHadFailure = false;
+                roundWasOverQuota = false;
+                route(refresh);
             } else {
                 abort("within " + limits.timeoutMs() + " ms");
             }

@@ -14,6 +14,7 @@ import io.ringmq.remoting.body.ClientBodies.LockBatchResponseBody;
 import io.ringmq.remoting.body.HeartbeatBodies.CheckClientBody;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumerListHeader;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.message.MessageProperties;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +92,7 @@ final class GroupRequests {
     }
 
     /** Commits the group's offset. */
-    CompletableFuture<Command> commit(MessageQueue queue, long offset) {
+    CompletableFuture<Command> commit(MessageQueue queue, LongSupplier offset) {
         return offsetRequests.store(options.group(), queue, offset);
     }
 
@@ -155,7 +157,8 @@ final class GroupRequests {
                 subscription.version(),
                 subscription.typeOfPull(),
                 (int) Math.min(MAX_PULLED_BYTES, maxBytes));
-        Command request = Command.request(RequestCode.PULL_MESSAGE, header).withEncoding(HeaderEncoding.BINARY);
+        Command request = LeaderFields.withStoredIds(
+                Command.request(RequestCode.PULL_MESSAGE, header).withEncoding(HeaderEncoding.BINARY));
         return pulls.pull(PULL_LIMITS, queue, request);
     }
 

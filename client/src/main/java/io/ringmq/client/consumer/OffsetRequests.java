@@ -15,6 +15,7 @@ import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * Sends the requests that query and commit offsets. The returned futures fail with a {@link ClientException}.
@@ -37,11 +38,14 @@ final class OffsetRequests {
                 .thenApply(response -> response.code() == ResponseCode.QUERY_NOT_FOUND ? NONE : offset(response));
     }
 
-    /** Commits a group's offset. */
-    CompletableFuture<Command> store(String group, MessageQueue queue, long offset) {
-        UpdateConsumerOffsetHeader header =
-                new UpdateConsumerOffsetHeader(group, queue.topic(), queue.queueId(), offset);
-        return call(queue, RequestCode.UPDATE_CONSUMER_OFFSET, header).thenApply(GroupRequests::successful);
+    /** Commits a group's offset, which is read again for each attempt. */
+    CompletableFuture<Command> store(String group, MessageQueue queue, LongSupplier offset) {
+        Target.Source source = (routing, avoided) -> {
+            Header header = new UpdateConsumerOffsetHeader(group, queue.topic(), queue.queueId(), offset.getAsLong());
+            return new Target(queue.brokerName(), Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header));
+        };
+        return calls.call(GroupRequests.LIMITS, refresh -> calls.route(queue.topic(), refresh), source)
+                .thenApply(GroupRequests::successful);
     }
 
     /** Returns the offset of the oldest message. */

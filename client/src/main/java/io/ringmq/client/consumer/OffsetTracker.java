@@ -51,9 +51,8 @@ final class OffsetTracker {
      * @return the messages that had not been pulled before; null if there are none
      */
     synchronized @Nullable PulledMessages read(List<WireMessage> fetched, long sizeBytes) {
-        List<WireMessage> unread = fetched.stream()
-                .filter(message -> !wasRead(message.queueOffset()))
-                .toList();
+        List<WireMessage> unread =
+                fetched.stream().filter(message -> !wasRead(message)).toList();
         if (unread.isEmpty()) {
             return null;
         }
@@ -108,8 +107,9 @@ final class OffsetTracker {
         return bytes;
     }
 
-    private boolean wasRead(long offset) {
-        return offset < next || (offset < readEnd && pending.stream().anyMatch(pulled -> pulled.isPending(offset)));
+    private boolean wasRead(WireMessage message) {
+        long offset = message.queueOffset();
+        return offset < next || (offset < readEnd && pending.stream().anyMatch(pulled -> pulled.isPending(message)));
     }
 
     /**
@@ -169,9 +169,14 @@ final class OffsetTracker {
             return messages.get(firstPending).queueOffset();
         }
 
-        boolean isPending(long offset) {
+        /** Returns whether a message is pending. Its offset may have been another's before a restore, or in a former topic. */
+        boolean isPending(WireMessage message) {
             for (int i = firstPending; i < done.length; i++) {
-                if (!done[i] && messages.get(i).queueOffset() == offset) {
+                WireMessage other = messages.get(i);
+                if (!done[i]
+                        && other.queueOffset() == message.queueOffset()
+                        && other.physicalOffset() == message.physicalOffset()
+                        && other.storeTimestampMs() == message.storeTimestampMs()) {
                     return true;
                 }
             }

@@ -169,8 +169,9 @@ final class QueueReader implements QueueDelivery.ProgressListener {
         }
         long offset = tracker.committable();
         int movesBefore = moves;
+        // A restore or a reset may move the reader back while the commit is retried.
         return context.requests()
-                .commit(queue, offset)
+                .commit(queue, () -> Math.min(offset, tracker.committable()))
                 .handleAsync(
                         (response, failure) -> {
                             if (failure != null) {

@@ -1,5 +1,6 @@
 package io.ringmq.client.producer;
 
+import io.ringmq.client.call.CallLimits;
 import io.ringmq.client.internal.Failures;
 import io.ringmq.client.producer.IdempotentSender.SequenceClaim;
 import io.ringmq.client.producer.OutgoingMessage.PendingMessage;
@@ -7,6 +8,7 @@ import io.ringmq.client.producer.ProducerOptions.BatchLimits;
 import io.ringmq.client.producer.RoundRobin.LeastLoaded;
 import io.ringmq.client.route.TopicNotFoundException;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -37,6 +39,9 @@ import org.slf4j.LoggerFactory;
  * lane. If a broker refuses a batch, its messages are sent one by one, because one of them may be the cause. Only one
  * thread at a time drains the lane, usually the I/O thread: a request must reach that thread anyway, and more messages
  * accumulate in the meantime.
+ *
+ * <p>While a quota slows the topic, messages fail as soon as a delayed response would come too late for them. Sending
+ * them would spend the quota on requests that time out, and store the rest of their batches twice.
  */
 final class BatchLane {
     private static final Logger LOG = LoggerFactory.getLogger(BatchLane.class);
@@ -142,7 +147,9 @@ final class BatchLane {
     }
 
     private boolean hasCapacity() {
-        return inFlightRequests.count() < queueBalancer.brokers() * limits.maxRequests();
+        // A quota that refuses requests would refuse further ones too, and each would be sent again in full.
+        int perBroker = lanes.sender().throttled().isOverQuota(key.topic()) ? 1 : limits.maxRequests();
+        return inFlightRequests.count() < queueBalancer.brokers() * perBroker;
     }
 
     /** Returns the time at which a partial batch is sent, unless a response arrives first. */
@@ -233,6 +240,31 @@ final class BatchLane {
         }
     }
 
+    /** Returns whether a message has used up half its time, and has too little left for a delayed response. */
+    private static boolean isTooLateForQuota(PendingMessage message, long nowMs) {
+        long remainingMs = message.deadlineMs() - nowMs;
+        return remainingMs < CallLimits.THROTTLED_ATTEMPT_MS && remainingMs <= nowMs - message.sinceMs();
+    }
+
+    private synchronized List<PendingMessage> takeTooLateForQuota() {
+        long nowMs = lanes.nowMs();
+        List<PendingMessage> late = new ArrayList<>();
+        while (!waiting.isEmpty() && isTooLateForQuota(waiting.getFirst(), nowMs)) {
+            PendingMessage message = waiting.removeFirst();
+            waitingBytes -= message.sizeBytes();
+            late.add(message);
+        }
+        return late;
+    }
+
+    private SendException overQuota(PendingMessage message) {
+        return new SendException(
+                "message " + message.message().messageId() + " to topic '" + key.topic()
+                        + "' has waited too long behind others that a quota slows; send more slowly, or raise the quota",
+                SendException.NO_ANSWER,
+                null);
+    }
+
     private synchronized void requeue(List<PendingMessage> messages) {
         for (int i = messages.size() - 1; i >= 0; i--) {
             PendingMessage message = messages.get(i);
@@ -320,6 +352,9 @@ final class BatchLane {
             releaseQueue();
             List<PendingMessage> failed = receipt == null ? requeueRetryable(MessageSender.unwrap(failure)) : List.of();
             (receipt == null ? failed : batch).forEach(PendingMessage::settle);
+            List<PendingMessage> late =
+                    lanes.sender().throttled().isThrottled(key.topic()) ? takeTooLateForQuota() : List.of();
+            late.forEach(PendingMessage::settle);
             requestEnded(this);
             sendIfIdle();
             if (receipt != null) {
@@ -327,6 +362,7 @@ final class BatchLane {
             } else {
                 fail(failed, MessageSender.unwrap(failure));
             }
+            late.forEach(message -> lanes.fail(message, overQuota(message)));
             lanes.idle(key, BatchLane.this);
         }
 
@@ -357,7 +393,10 @@ final class BatchLane {
                 return List.of();
             }
             long nowMs = lanes.nowMs();
-            if (nowMs < deadlineMs) {
+            // After a refusal by a quota, a request ends before its deadline.
+            boolean isOverQuota = e.responseCode() == ResponseCode.SERVICE_NOT_AVAILABLE
+                    && lanes.sender().throttled().isOverQuota(key.topic());
+            if (nowMs < deadlineMs && !isOverQuota) {
                 return batch;
             }
             // A ring recognizes numbered messages only alone or in their original batch, not in a different batch.

@@ -67,6 +67,7 @@ final class MessageSender {
     private final LeaderCalls calls;
     private final Clock clock;
     private final CircuitBreaker breaker;
+    private final ThrottledTopics throttled;
 
     /** The unreachable rings, for messages that must be stored in only one ring. */
     private final UnreachableRings unreachable = new UnreachableRings(this::probe);
@@ -99,6 +100,7 @@ final class MessageSender {
     MessageSender(String group, LeaderCalls calls, Clock clock, CircuitBreaker breaker) {
         this.group = group;
         this.calls = calls;
+        throttled = new ThrottledTopics(calls::nowMs);
         this.clock = clock;
         this.breaker = breaker;
     }
@@ -156,7 +158,10 @@ final class MessageSender {
                 new QueueAttempts(
                         queue -> hook.decorate(message.request(group, queue, clock.millis(), reconsumeTimes)),
                         (queues, avoided) -> message.queue(choice.apply(queues, avoided), queues),
-                        hook::attempted) {
+                        attempt -> {
+                            throttled.record(message.topic(), attempt.answer());
+                            hook.attempted(attempt);
+                        }) {
                     @Override
                     public Target next(TopicRouting routing, Set<String> avoided) {
                         hook.routed(routing);
@@ -164,7 +169,7 @@ final class MessageSender {
                     }
                 };
         return calls.call(
-                        limits,
+                        throttled.isThrottled(message.topic()) ? limits.throttled() : limits,
                         refresh -> route(message.topic(), refresh),
                         new MonitoredAttempts(attempts, breaker, calls::nowMs))
                 .thenApply(response -> {
@@ -172,6 +177,10 @@ final class MessageSender {
                     return receipt(message, attempts.queue(), response);
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asClientException(message, failure)));
+    }
+
+    ThrottledTopics throttled() {
+        return throttled;
     }
 
     /** Returns the names of the brokers that the circuit breaker currently excludes. */

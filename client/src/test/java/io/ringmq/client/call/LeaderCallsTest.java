@@ -72,6 +72,26 @@ class LeaderCallsTest {
     }
 
     @Test
+    void aRefusalByAQuotaIsRepeatedAtTheLeaderAloneAndOnlyWhileADelayedResponseWouldArrive() {
+        nameserver.route("T", "r0", 1, leader.address(), former.address());
+        leader.on(RequestCode.GET_MAX_OFFSET, (request, responder) -> {
+            boolean admits = leader.requests(RequestCode.GET_MAX_OFFSET).size() % 3 == 0;
+            responder.reply(
+                    admits
+                            ? request.reply(ResponseCode.SUCCESS, null)
+                            : request.reply(ResponseCode.SERVICE_NOT_AVAILABLE, "over its quota")
+                                    .withField(LeaderFields.OVER_QUOTA, "true"));
+        });
+
+        assertEquals(ResponseCode.SUCCESS, call(REQUEST, 20_000).code());
+        assertEquals(List.of(), former.requests(RequestCode.GET_MAX_OFFSET));
+        assertEquals(1, nameserver.lookUps());
+
+        assertEquals("over its quota", call(REQUEST, 1_000).remark());
+        assertEquals(3 + 1, leader.requests(RequestCode.GET_MAX_OFFSET).size());
+    }
+
+    @Test
     void aSilentNameserverDoesNotHoldACallBeyondItsTimeout() {
         nameserver.silence();
         CompletionException failure = assertThrows(CompletionException.class, () -> call(REQUEST, 50));

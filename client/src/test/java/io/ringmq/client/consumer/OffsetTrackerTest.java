@@ -62,6 +62,22 @@ class OffsetTrackerTest {
     }
 
     @Test
+    void anotherMessageAtAPendingOffsetIsRead() {
+        PulledMessages lost = read(10, 12);
+        tracker.reset(10);
+
+        // A restored ring and a recreated topic issue offsets again.
+        PulledMessages others = tracker.read(List.of(message(10, 500, 0), message(11, 0, 7)), 1);
+        assertNotNull(others);
+        assertEquals(2, others.size());
+        tracker.readUpTo(12);
+        tracker.done(lost, 0, 2);
+        assertEquals(10, tracker.committable());
+        tracker.done(others, 0, 2);
+        assertEquals(12, tracker.committable());
+    }
+
+    @Test
     void aResetMayGoBack() {
         PulledMessages pulled = read(10, 11);
         tracker.reset(3);
@@ -117,6 +133,11 @@ class OffsetTrackerTest {
     }
 
     private static WireMessage message(long offset) {
-        return new WireMessage("T", 0, 0, offset, 0, 0, 0, HOST, 0, HOST, 0, 0, ByteBuffer.allocate(0), "");
+        return message(offset, 0, 0);
+    }
+
+    private static WireMessage message(long offset, long physicalOffset, long storedMs) {
+        return new WireMessage(
+                "T", 0, 0, offset, physicalOffset, 0, 0, HOST, storedMs, HOST, 0, 0, ByteBuffer.allocate(0), "");
     }
 }

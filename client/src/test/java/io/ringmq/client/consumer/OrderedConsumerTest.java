@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.body.ClientBodies.LockBatchBody;
 import io.ringmq.remoting.body.ClientBodies.LockBatchResponseBody;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.protocol.Command;
@@ -163,6 +164,49 @@ class OrderedConsumerTest extends ConsumerFixture {
         await(() -> requests(RequestCode.PULL_MESSAGE).size() >= 4);
         release.countDown();
         assertEquals(List.of("a0", "b0", "c0"), next(3));
+    }
+
+    @Test
+    void retriedCommitDoesNotPassAConsumerThatHasGoneBack() throws Exception {
+        CompletableFuture<Runnable> reset = new CompletableFuture<>();
+        broker.beforePull((request, responder, pull) -> {
+            PullMessageResponseHeader moved = new PullMessageResponseHeader(0, 0, 0, 1);
+            return pull.queueOffset() == 1
+                    && reset.complete(() -> responder.reply(
+                            request.reply(ResponseCode.PULL_OFFSET_MOVED, null).withHeader(moved)));
+        });
+        CompletableFuture<Runnable> refusal = new CompletableFuture<>();
+        CompletableFuture<Long> retried = new CompletableFuture<>();
+        broker.node().on(RequestCode.UPDATE_CONSUMER_OFFSET, (request, responder) -> {
+            long offset = UpdateConsumerOffsetHeader.parse(request).offset();
+            if (refusal.isDone()) {
+                retried.complete(offset);
+            }
+            if (offset != 1
+                    || !refusal.complete(
+                            () -> responder.reply(request.reply(ResponseCode.SERVICE_NOT_AVAILABLE, null)))) {
+                responder.reply(request.reply(ResponseCode.SUCCESS, null));
+            }
+        });
+        store("a");
+        AtomicInteger calls = new AtomicInteger();
+        open(ordered()
+                .listener(message -> {
+                    take(message);
+                    if (calls.incrementAndGet() > 1) {
+                        release.await();
+                    }
+                    return ConsumeOutcome.CONSUMED;
+                })
+                .start());
+        Runnable refuse = refusal.get();
+        reset.get().run();
+        assertEquals(List.of("a0", "a0"), next(2));
+
+        refuse.run();
+        long offset = retried.get();
+        release.countDown();
+        assertEquals(0, offset);
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Fields;
 import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.cli.terminal.TerminalText;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.AdminException;
 import io.ringmq.client.admin.TopicDescription;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicSettings;
@@ -131,8 +133,24 @@ public final class TopicCommand {
                                 created ? "Created topic " + name + "." : "Topic " + name + " exists already.",
                                 new Fields().with("name", name).with("created", created));
                 session.output().flush();
+                if (created && hasMessages(admin, name)) {
+                    session.output()
+                            .note(
+                                    "Topic " + name
+                                            + " was extended to further rings, so its keys move to other queues."
+                                            + " Unlike 'ringmq cluster spread', this command neither keeps their order nor copies users; see 'ringmq cluster status'.");
+                }
             }
         });
+    }
+
+    /** Returns whether a topic is known to have messages. A user who may create it need not be allowed to see that. */
+    private static boolean hasMessages(Admin admin, String topic) {
+        try {
+            return admin.topics().describe(topic).summary().messages() > 0;
+        } catch (AdminException e) {
+            return false;
+        }
     }
 
     @Command(name = "change", description = "Change the settings of a topic. Other settings keep their values.")

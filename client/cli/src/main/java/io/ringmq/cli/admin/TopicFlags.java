@@ -49,7 +49,10 @@ final class TopicFlags {
     /** Warns about unknown attributes. Brokers store any attribute, so a typo would otherwise look like success. */
     void warnOfUnknownAttributes(Output output) {
         attributes.forEach((name, value) -> {
-            if (!value.isEmpty() && !KNOWN_ATTRIBUTES.contains(name) && !name.equals(TopicConfig.LATE_SENDS)) {
+            if (!value.isEmpty()
+                    && !KNOWN_ATTRIBUTES.contains(name)
+                    && !List.of(TopicConfig.LATE_SENDS, TopicConfig.PAUSED_SENDS)
+                            .contains(name)) {
                 output.note("The attribute '" + name + "' has no effect: brokers act only on "
                         + String.join(", ", KNOWN_ATTRIBUTES) + ". '--attribute " + name + "=' removes it.");
             }

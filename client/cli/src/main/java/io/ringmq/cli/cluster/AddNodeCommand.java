@@ -1,5 +1,6 @@
 package io.ringmq.cli.cluster;
 
+import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Fields;
 import io.ringmq.cli.terminal.Output;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +39,9 @@ final class AddNodeCommand implements Callable<Integer> {
     @Option(names = "--dir", required = true, paramLabel = "DIR", description = "the folder that init wrote")
     private Path dir = Path.of("");
 
+    @Option(names = "--external", paramLabel = "HOST", description = "the host by which clients outside reach it")
+    private @Nullable String external;
+
     @Mixin
     private final CertificateOptions certificates = new CertificateOptions();
 
@@ -55,7 +60,8 @@ final class AddNodeCommand implements Callable<Integer> {
             files.putAll(certificates.newFiles(
                     authority,
                     settings.self(),
-                    commonNames(nodes, authority),
+                    Stream.concat(settings.externalHosts().stream(), commonNames(nodes, authority).stream())
+                            .toList(),
                     session.clock().instant()));
         } else {
             certificates.requireNone();
@@ -66,30 +72,68 @@ final class AddNodeCommand implements Callable<Integer> {
         Path folder = cluster.dir().resolve(settings.self().id());
         ClusterFolder.create(folder, files);
         report(settings, folder);
+        for (Member member : listedMembers(nodes.values())) {
+            if (settings.members().stream().noneMatch(kept -> kept.id().equals(member.id()))) {
+                session.output().note("The member " + member.id() + " has no folder here, and counts as removed.");
+            }
+        }
         return 0;
     }
 
-    /** Returns the settings of the first node, with the members and nameservers of all nodes and of the new one. */
+    /** Returns the settings of the first node, with the members and nameservers of all folders and of the new one. */
     private NodeSettings settings(Collection<NodeSettings> others) {
-        List<Member> members = new ArrayList<>(others.stream()
-                .flatMap(other -> other.members().stream())
+        List<Member> listed = listedMembers(others);
+        List<Member> members = new ArrayList<>(listed);
+        members.retainAll(others.stream().map(NodeSettings::self).toList());
+        List<String> nameservers = new ArrayList<>(
+                others.stream().flatMap(other -> other.nameservers().stream()).toList());
+        nameservers.removeIf(address -> isHostOf(listed, address) && !isHostOf(members, address));
+        Member self = Member.parse(node, freeId(listed));
+        self.checkAgainst(members);
+        members.add(self);
+        Map<String, String> shared = others.iterator().next().shared();
+        String port = shared.getOrDefault("embeddedNamesrvPort", "").replaceAll("\\D", "");
+        if (!port.isEmpty()) {
+            nameservers.add(self.host() + ":" + port);
+        }
+        NodeSettings settings = new NodeSettings(
+                self,
+                externalHost(others),
+                members,
+                nameservers.stream().distinct().toList(),
+                shared);
+        settings.checkExternalAgainst(others);
+        return settings;
+    }
+
+    private static List<Member> listedMembers(Collection<NodeSettings> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.members().stream())
                 .distinct()
-                .toList());
-        String freeId = IntStream.iterate(members.size(), number -> number + 1)
+                .toList();
+    }
+
+    private static boolean isHostOf(List<Member> members, String address) {
+        return members.stream().anyMatch(member -> address.startsWith(member.host() + ":"));
+    }
+
+    private static String freeId(List<Member> members) {
+        return IntStream.iterate(members.size(), number -> number + 1)
                 .mapToObj(number -> "n" + number)
                 .filter(id -> members.stream().noneMatch(member -> member.id().equalsIgnoreCase(id)))
                 .findFirst()
                 .orElseThrow();
-        Member self = Member.parse(node, freeId);
-        self.checkAgainst(members);
-        members.add(self);
-        List<String> nameservers = Stream.concat(
-                        others.stream().flatMap(other -> other.nameservers().stream()),
-                        Stream.of(NodeSettings.nameserver(self)))
-                .distinct()
-                .toList();
-        return new NodeSettings(
-                self, members, nameservers, others.iterator().next().shared());
+    }
+
+    private String externalHost(Collection<NodeSettings> others) {
+        if (external != null) {
+            return Hosts.parse(external);
+        }
+        if (others.stream().anyMatch(other -> !other.external().isEmpty())) {
+            throw CliException.usage("the other nodes have an externalAddress, and clients outside must reach every"
+                    + " node; name its host with --external");
+        }
+        return "";
     }
 
     /** Returns the further names that the certificates of all nodes have, such as that of a load balancer. */
@@ -101,7 +145,8 @@ final class AddNodeCommand implements Callable<Integer> {
             common = (common == null ? names : common)
                     .stream()
                             .filter(name -> names.contains(name)
-                                    && !name.equals(other.getValue().self().host()))
+                                    && !name.equals(other.getValue().self().host())
+                                    && !name.equals(other.getValue().external()))
                             .toList();
         }
         return common == null ? List.of() : common;

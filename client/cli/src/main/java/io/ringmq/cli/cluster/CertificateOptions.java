@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** The options for the certificates of nodes, as a mixin. */
 final class CertificateOptions {
     /** With the day by which it is backdated, a certificate stays within the 825 days that macOS accepts. */
-    private static final int DEFAULT_DAYS = 730;
+    static final int DEFAULT_DAYS = 730;
 
     @Option(
             names = "--days",
@@ -61,6 +61,9 @@ final class CertificateOptions {
         hosts.addAll(keptNames);
         if (altNames != null) {
             Hosts.entries("--alt-names", altNames).forEach(name -> hosts.add(Hosts.parse(name)));
+        }
+        if (hosts.contains("127.0.0.1")) {
+            hosts.add("localhost"); // clients verify the name, not the address that it resolves to
         }
         return authority.issue(
                 node.id(), key, hosts.stream().distinct().toList(), now, days == null ? DEFAULT_DAYS : days);

@@ -7,14 +7,15 @@ import picocli.CommandLine.Command;
 /** The commands that concern a cluster as a whole. Each subcommand is a class of its own. */
 @Command(
         name = "cluster",
-        description = "Set up a cluster, show its status, and renew its certificates.",
+        description = "Set up a cluster, show its status, add and retire rings, and renew certificates.",
         footer = {
             "",
             "Examples:",
             "  ringmq cluster init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --dir prod",
             "  ringmq cluster status",
+            "  ringmq cluster add-ring ring-1",
             "",
-            "The manual is docs/how-to/install.md."
+            "The manual is docs/how-to/install.md and docs/how-to/rings.md."
         })
 public final class ClusterCommand {
     private ClusterCommand() {}
@@ -25,6 +26,10 @@ public final class ClusterCommand {
                 .addSubcommand(new InitCommand(session))
                 .addSubcommand(new StatusCommand(session))
                 .addSubcommand(new AddNodeCommand(session))
-                .addSubcommand(new RenewCommand(session));
+                .addSubcommand(new AddRingCommand(session))
+                .addSubcommand(new SpreadCommand(session))
+                .addSubcommand(new RetireRingCommand(session))
+                .addSubcommand(new RenewCommand(session))
+                .addSubcommand(new SecretsCommand(session));
     }
 }

@@ -8,10 +8,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,9 @@ record ClusterFolder(Path dir) {
 
     /** The files that every node has in common with the operator, if the cluster is secured. */
     static final List<String> SHARED_FILES = List.of(ADMIN_KEY, SUPER_USER, AUTHORITY_CERTIFICATE);
+
+    /** The setting {@code rings}, with the lines that continue it. */
+    private static final Pattern RINGS_LINE = Pattern.compile("(?m)^[ \\t]*rings[ \\t=:](.*\\\\\\R)*.*\\R?");
 
     /** Returns the settings of the nodes by their folders, in alphabetical order. There is at least one. */
     Map<Path, NodeSettings> nodes() throws IOException {
@@ -48,6 +53,26 @@ record ClusterFolder(Path dir) {
             nodes.put(folder, NodeSettings.read(folder.resolve(NodeSettings.FILE)));
         }
         return nodes;
+    }
+
+    /**
+     * Sets {@code rings} in the settings file of each node that has a folder here.
+     *
+     * @param values the new values by node id
+     * @return the files that were changed
+     */
+    List<Path> setRings(Map<String, String> values) throws IOException {
+        List<Path> changed = new ArrayList<>();
+        for (Map.Entry<Path, NodeSettings> node : nodes().entrySet()) {
+            String value = values.get(node.getValue().self().id());
+            if (value != null && !value.equals(node.getValue().shared().get("rings"))) {
+                Path file = node.getKey().resolve(NodeSettings.FILE);
+                String others = RINGS_LINE.matcher(TextFile.read(file, "file")).replaceAll("");
+                replace(file, others.stripTrailing() + "\nrings=" + value + "\n");
+                changed.add(file);
+            }
+        }
+        return changed;
     }
 
     private String notACluster(String reason) {

@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,6 +56,12 @@ final class InitCommand implements Callable<Integer> {
     @Option(names = "--dir", required = true, paramLabel = "DIR", description = "the folder to create")
     private Path dir = Path.of("");
 
+    @Option(
+            names = "--external",
+            paramLabel = "HOSTS",
+            description = "the hosts by which clients outside reach the nodes, in the order of --nodes")
+    private @Nullable String external;
+
     @Option(names = "--open", description = "no TLS and no access control")
     private boolean open;
 
@@ -68,6 +76,7 @@ final class InitCommand implements Callable<Integer> {
     public Integer call() throws IOException, GeneralSecurityException {
         dir = dir.normalize();
         List<Member> members = members();
+        List<NodeSettings> settings = settings(members);
         if (!session.connectionOptions().isEmpty()) {
             throw CliException.usage(
                     "init makes its own addresses, keys and certificates; leave out -n, --credentials" + " and --tls*");
@@ -78,7 +87,7 @@ final class InitCommand implements Callable<Integer> {
         requireNewProfile(profiles, profile);
         // Commands that reach another cluster must keep reaching it.
         boolean current = profiles.current() == null;
-        ClusterFolder.create(dir, files(members));
+        ClusterFolder.create(dir, files(settings));
         try {
             profiles.write(profile, profileValues(members));
         } catch (IOException e) {
@@ -88,7 +97,7 @@ final class InitCommand implements Callable<Integer> {
         if (current) {
             profiles.use(profile);
         }
-        report(members, profile, current);
+        report(settings, profile, current);
         return 0;
     }
 
@@ -112,6 +121,25 @@ final class InitCommand implements Callable<Integer> {
         return members;
     }
 
+    private List<NodeSettings> settings(List<Member> members) {
+        List<String> hosts = external == null
+                ? Collections.nCopies(members.size(), "")
+                : Hosts.entries("--external", external).stream()
+                        .map(Hosts::parse)
+                        .toList();
+        if (hosts.size() != members.size()) {
+            throw CliException.usage("--external must have one host for each node, in the order of --nodes; it has "
+                    + hosts.size() + " for " + members.size());
+        }
+        List<NodeSettings> settings = new ArrayList<>();
+        for (Member member : members) {
+            NodeSettings node = NodeSettings.founding(member, hosts.get(settings.size()), members, !open);
+            node.checkExternalAgainst(settings);
+            settings.add(node);
+        }
+        return settings;
+    }
+
     private static void requireNewProfile(Profiles profiles, String name) {
         try {
             if (Files.exists(profiles.file(name))) {
@@ -123,8 +151,8 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private Map<String, String> files(List<Member> members) throws GeneralSecurityException {
-        Map<String, String> shared = new HashMap<>(Map.of(ClusterFolder.ADMIN_KEY, secret(ADMIN_KEY_BYTES) + "\n"));
+    private Map<String, String> files(List<NodeSettings> settings) throws GeneralSecurityException {
+        Map<String, String> shared = new HashMap<>(Map.of(ClusterFolder.ADMIN_KEY, newAdminKey()));
         Map<String, String> files = new HashMap<>();
         if (open) {
             certificates.requireNone();
@@ -133,22 +161,31 @@ final class InitCommand implements Callable<Integer> {
             Authority authority = Authority.create(now);
             files.put(ClusterFolder.AUTHORITY_KEY, Authority.pem(authority.key()));
             shared.put(ClusterFolder.AUTHORITY_CERTIFICATE, Authority.pem(authority.certificate()));
-            // The quotes keep YAML from reading a number.
-            shared.put(ClusterFolder.SUPER_USER, "accessKey: admin\nsecretKey: '" + secret(SECRET_BYTES) + "'\n");
-            for (Member node : members) {
+            shared.put(ClusterFolder.SUPER_USER, newSuperUser());
+            for (NodeSettings node : settings) {
                 certificates
-                        .newFiles(authority, node, List.of(), now)
-                        .forEach((name, text) -> files.put(node.id() + "/" + name, text));
+                        .newFiles(authority, node.self(), node.externalHosts(), now)
+                        .forEach((name, text) -> files.put(node.self().id() + "/" + name, text));
             }
         }
         files.putAll(shared);
-        for (Member node : members) {
-            shared.forEach((name, text) -> files.put(node.id() + "/" + name, text));
-            files.put(
-                    node.id() + "/" + NodeSettings.FILE,
-                    NodeSettings.founding(node, members, !open).text(false));
+        for (NodeSettings node : settings) {
+            String folder = node.self().id() + "/";
+            shared.forEach((name, text) -> files.put(folder + name, text));
+            files.put(folder + NodeSettings.FILE, node.text(false));
         }
         return files;
+    }
+
+    /** Returns the content of a new {@code adminKeyFile}. */
+    static String newAdminKey() {
+        return secret(ADMIN_KEY_BYTES) + "\n";
+    }
+
+    /** Returns the content of a new {@code superUserFile}. */
+    static String newSuperUser() {
+        // The quotes keep YAML from reading a number.
+        return "accessKey: admin\nsecretKey: '" + secret(SECRET_BYTES) + "'\n";
     }
 
     private static String secret(int bytes) {
@@ -176,7 +213,12 @@ final class InitCommand implements Callable<Integer> {
         return members.stream().map(NodeSettings::nameserver).collect(Collectors.joining(";"));
     }
 
-    private void report(List<Member> members, String profile, boolean current) {
+    private void report(List<NodeSettings> settings, String profile, boolean current) {
+        List<Member> members = settings.get(0).members();
+        List<String> outside = settings.stream()
+                .flatMap(node -> node.externalHosts().stream())
+                .map(NodeSettings::externalNameserver)
+                .toList();
         OutputTable table = new OutputTable("node", "host", "folder");
         members.forEach(
                 node -> table.row(node.id(), node.host(), dir.resolve(node.id()).toString()));
@@ -188,6 +230,7 @@ final class InitCommand implements Callable<Integer> {
                     .with("secured", !open)
                     .with("nodes", table)
                     .with("namesrv", nameservers(members))
+                    .with("externalNamesrv", String.join(";", outside))
                     .with("console", console)
                     .with("profile", profile)
                     .with("current", current));
@@ -202,6 +245,10 @@ final class InitCommand implements Callable<Integer> {
                 current
                         ? "Commands use the new profile " + profile + ". To check the cluster: ringmq cluster status"
                         : "Saved profile " + profile + ". To use it: ringmq profile use " + profile);
+        if (!outside.isEmpty()) {
+            output.line("Forward the ports 19876 and 20911 of each external host. Outside, add to each command: -n '"
+                    + String.join(";", outside) + "'");
+        }
         output.line("The console is " + console + "; log in with "
                 + dir.resolve(open ? ClusterFolder.ADMIN_KEY : ClusterFolder.SUPER_USER) + ".");
         output.line("Keep " + dir + " private and backed up"

@@ -5,6 +5,7 @@ import io.ringmq.remoting.settings.SettingValues;
 import io.ringmq.server.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,22 +18,33 @@ import java.util.stream.Collectors;
 /**
  * The settings file in a node's folder. Its paths are relative, so the folder works wherever it is copied.
  *
+ * @param external the value of {@code externalAddress}; empty if the node has none
  * @param nameservers the {@code host:port} of every nameserver
  * @param shared the settings that are the same on every node, apart from members and nameservers
  */
-record NodeSettings(Member self, List<Member> members, List<String> nameservers, Map<String, String> shared) {
+record NodeSettings(
+        Member self, String external, List<Member> members, List<String> nameservers, Map<String, String> shared) {
     static final String FILE = "broker.properties";
     static final int HTTP_PORT = 5557;
 
     private static final String NAMESERVER_PORT = "9876";
+    private static final String EXTERNAL_NAMESERVER_PORT = "19876";
     private static final Pattern MEMBER = Pattern.compile("([^=]+)=(.+):(\\d{1,5})");
 
     /** The keys that a new node does not take over from another one. */
-    private static final Set<String> OWN_KEYS =
-            Set.of("nodeId", "members", "join", "namesrvAddr", "bindAddress", "advertisedAddress", "zone", "dataDir");
+    private static final Set<String> OWN_KEYS = Set.of(
+            "nodeId",
+            "members",
+            "join",
+            "namesrvAddr",
+            "bindAddress",
+            "advertisedAddress",
+            "externalAddress",
+            "zone",
+            "dataDir");
 
     /** Returns the settings of a node of a new cluster. */
-    static NodeSettings founding(Member self, List<Member> members, boolean secured) {
+    static NodeSettings founding(Member self, String external, List<Member> members, boolean secured) {
         Map<String, String> shared = new LinkedHashMap<>();
         shared.put("embeddedNamesrvPort", NAMESERVER_PORT);
         shared.put("grpcPort", "8081");
@@ -47,12 +59,21 @@ record NodeSettings(Member self, List<Member> members, List<String> nameservers,
             shared.put("tlsTrusted", ClusterFolder.AUTHORITY_CERTIFICATE);
         }
         return new NodeSettings(
-                self, members, members.stream().map(NodeSettings::nameserver).toList(), shared);
+                self,
+                external,
+                members,
+                members.stream().map(NodeSettings::nameserver).toList(),
+                shared);
     }
 
     /** Returns the address of the nameserver that is embedded in a node. */
     static String nameserver(Member node) {
         return node.host() + ":" + NAMESERVER_PORT;
+    }
+
+    /** Returns the address at which clients outside reach the nameserver of a node with this external host. */
+    static String externalNameserver(String host) {
+        return host + ":" + EXTERNAL_NAMESERVER_PORT;
     }
 
     /** Reads a file that the operator may have edited. */
@@ -71,8 +92,10 @@ record NodeSettings(Member self, List<Member> members, List<String> nameservers,
                 .filter(member -> member.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new CliException(file + ": nodeId '" + id + "' is not one of the members"));
+        String external =
+                values.containsKey("externalAddress") ? value(file, values, "externalAddress", String::strip) : "";
         values.keySet().removeAll(OWN_KEYS);
-        return new NodeSettings(self, members, nameservers, values);
+        return new NodeSettings(self, external.equalsIgnoreCase("none") ? "" : external, members, nameservers, values);
     }
 
     private static <T> T value(Path file, Map<String, String> values, String key, Function<String, T> parse) {
@@ -97,6 +120,22 @@ record NodeSettings(Member self, List<Member> members, List<String> nameservers,
                     return new Member(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
                 })
                 .toList();
+    }
+
+    /** Throws if the external host of this node would lead to one of the others. */
+    void checkExternalAgainst(Collection<NodeSettings> others) {
+        for (NodeSettings other : others) {
+            String shared = other.external.equals(self.host()) ? self.host() : external;
+            if (!shared.isEmpty() && (shared.equals(other.external) || shared.equals(other.self.host()))) {
+                throw CliException.usage("the nodes " + other.self.id() + " and " + self.id() + " would both be at "
+                        + shared + "; give each its own host in --external");
+            }
+        }
+    }
+
+    /** Returns the hosts that the certificate of a new node names, besides its own. */
+    List<String> externalHosts() {
+        return external.isEmpty() ? List.of() : List.of(external);
     }
 
     boolean hasCertificate() {
@@ -126,6 +165,7 @@ record NodeSettings(Member self, List<Member> members, List<String> nameservers,
                 .append(membersLine() + "\n" + nameserversLine() + "\n")
                 // Nodes on loopback addresses share a machine and its ports.
                 .append("bindAddress=" + (Hosts.isLoopback(self.host()) ? self.host() : "0.0.0.0") + "\n")
+                .append(external.isEmpty() ? "" : "externalAddress=" + external + "\n")
                 .append("dataDir=data\n");
         shared.forEach((key, value) -> text.append(key + "=" + value.replace("\\", "\\\\") + "\n"));
         return text.toString();

@@ -2,10 +2,13 @@ package io.ringmq.cli.cluster;
 
 import io.ringmq.admin.main.RaftAdminCommand;
 import io.ringmq.admin.member.PollDeadline;
+import io.ringmq.cli.rings.RingDifferences;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Environment;
 import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.Output;
 import io.ringmq.remoting.settings.TextFile;
+import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.profile.ConnectionSettings;
 import io.ringmq.server.profile.ProfileKey;
 import java.io.IOException;
@@ -20,13 +23,14 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs {@code ringmq admin status} with the global options of {@code ringmq}. */
 @Command(
         name = "status",
         aliases = "info",
-        description = "Show the leader of every ring and the progress of each replica.",
+        description = "Show the leader of every ring, the progress of each replica, and how the rings differ.",
         footer = {"", "Exit code 3: a ring needs attention. With --timeout the command waits until none does."})
 final class StatusCommand implements Callable<Integer> {
     private final Session session;
@@ -34,8 +38,8 @@ final class StatusCommand implements Callable<Integer> {
     @Option(names = "--ring", paramLabel = "RING", description = "only this ring")
     private @Nullable String ring;
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "the admin key (default: that of the profile)")
-    private @Nullable Path keyFile;
+    @Mixin
+    private final RingConnection connection = new RingConnection();
 
     StatusCommand(Session session) {
         this.session = session;
@@ -59,7 +63,31 @@ final class StatusCommand implements Callable<Integer> {
         }
         report.out.lines().forEach(session.output()::line);
         report.err.replaceAll("(?m)^raft-admin:", "ringmq:").lines().forEach(session.output()::note);
+        if (report.exitCode == 0 && ring == null) {
+            printDifferences();
+        }
         return report.exitCode;
+    }
+
+    /** Prints how the rings differ. A difference may be intended, so it does not change the exit code. */
+    private void printDifferences() {
+        Output output = session.output();
+        try {
+            Path keyFile = connection.keyFile(session.settings());
+            if (keyFile == null) {
+                throw new CliException("give --key-file");
+            }
+            AdminKey key = AdminKey.read(keyFile);
+            for (String difference : connection.run(session, context -> RingDifferences.read(context, key))) {
+                if (output.isJson()) {
+                    output.note(difference);
+                } else {
+                    output.line(difference);
+                }
+            }
+        } catch (CliException | IOException e) {
+            output.note("The users, groups and topics of the rings were not compared: " + e.getMessage());
+        }
     }
 
     /** Returns the merged settings as variables, which override whichever profile is current. */
@@ -74,6 +102,7 @@ final class StatusCommand implements Callable<Integer> {
         if (settings.profile() != null) {
             variables.put("RINGMQ_PROFILE", settings.profile());
         }
+        Path keyFile = connection.keyFile(settings);
         if (keyFile != null) {
             variables.put(ProfileKey.KEY_FILE.variables().get(0), keyFile.toString());
         }

@@ -4,6 +4,7 @@ import io.ringmq.cli.admin.AclCommand;
 import io.ringmq.cli.admin.DeadLettersCommand;
 import io.ringmq.cli.admin.GroupCommand;
 import io.ringmq.cli.admin.MessageCommand;
+import io.ringmq.cli.admin.QuotaCommand;
 import io.ringmq.cli.admin.SettingCommand;
 import io.ringmq.cli.admin.TableCommand;
 import io.ringmq.cli.admin.TopicCommand;
@@ -29,8 +30,10 @@ final class CommandRegistry {
             "message",
             "user",
             "acl",
+            "quota",
             "setting",
             "cluster",
+            "backup",
             "migrate",
             "profile",
             "completion",
@@ -54,6 +57,7 @@ final class CommandRegistry {
             case "message" -> new MessageCommand(session);
             case "user" -> new UserCommand(session);
             case "acl" -> new AclCommand(session);
+            case "quota" -> new QuotaCommand(session);
             case "setting" -> new SettingCommand(session);
             case "cluster" -> ClusterCommand.create(session);
             case "migrate" -> MigrateCommand.create(session);

@@ -124,6 +124,7 @@ final class CompletionScript {
             case "NAME" -> parent.equals("profile") ? List.of("@profile") : List.of();
             case "--from" -> command.name().equals("consume") ? List.of("first", "last") : List.of();
             case "--to" -> parent.equals("group") ? List.of("first", "last") : List.of();
+            case "KIND" -> parent.equals("quota") ? List.of("user", "topic", "group") : List.of();
             case "--access" -> List.of("read-write", "read-only", "write-only", "none");
             case "--type" ->
                 Stream.of(TopicType.values())

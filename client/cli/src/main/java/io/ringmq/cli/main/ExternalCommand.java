@@ -25,6 +25,8 @@ record ExternalCommand(String name) implements Runnable {
             case "namesrv" -> of(name, "Run a nameserver (--config FILE).", "--config=");
             case "admin" ->
                 of(name, "Administer the rings: status, verify, transfer-leader, rolling-restart ...", "--key-file=");
+            case "backup" ->
+                of(name, "Show, verify and restore backups: status, list, verify, restore.", "--config=", "--from");
             case "jcmd" -> of(name, "Inspect a running JVM.");
             default -> throw new IllegalStateException("there is no command " + name);
         };

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -45,8 +46,14 @@ public final class RingmqCommand {
 
     private final Session session;
     private final Output output;
+    private final BiFunction<String, Session, Object> commands;
 
     RingmqCommand(Environment environment) {
+        this(environment, CommandRegistry::create);
+    }
+
+    private RingmqCommand(Environment environment, BiFunction<String, Session, Object> commands) {
+        this.commands = commands;
         session = new Session(environment);
         output = session.output();
     }
@@ -54,6 +61,17 @@ public final class RingmqCommand {
     /** Runs a command line and returns its exit code. Interrupting the thread has the same effect as Ctrl-C. */
     public static int run(Environment environment, String... args) {
         return new RingmqCommand(environment).run(withHelpOption(args));
+    }
+
+    /**
+     * Runs an {@link ExternalCommand} in its own program, with the global options and the conventions of all commands.
+     *
+     * @param args the words after its name
+     */
+    public static int runExternal(
+            Environment environment, String name, Function<Session, Object> command, String... args) {
+        return new RingmqCommand(environment, (entered, session) -> command.apply(session))
+                .run(Stream.concat(Stream.of(name), Stream.of(args)).toArray(String[]::new));
     }
 
     /** Rewrites an empty command line, or one that starts with {@code help}, to use {@code --help}. */
@@ -114,7 +132,7 @@ public final class RingmqCommand {
         boolean printsScript = entered.equals("completion") && !List.of(args).contains(CompletionCommand.NAMES_OPTION);
         for (String name :
                 CommandRegistry.NAMES.contains(entered) && !printsScript ? List.of(entered) : CommandRegistry.NAMES) {
-            line.addSubcommand(name, CommandRegistry.create(name, session));
+            line.addSubcommand(name, commands.apply(name, session));
         }
         return line.setExpandAtFiles(false)
                 .setAllowSubcommandsAsOptionParameters(true)

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point of the {@code ringmq} process. */
@@ -27,6 +28,11 @@ public final class RingmqMain {
     private RingmqMain() {}
 
     public static void main(String[] args) {
+        runAndExit(environment -> RingmqCommand.run(environment, args));
+    }
+
+    /** Runs a program in the environment of this process, and ends the process with its exit code. */
+    public static void runAndExit(ToIntFunction<Environment> program) {
         Locale.setDefault(Locale.ROOT);
         configureLog(System.getenv().getOrDefault("RINGMQ_LOG", "off"));
         Streams streams = new Streams(
@@ -39,7 +45,7 @@ public final class RingmqMain {
         CountDownLatch ended = new CountDownLatch(1);
         Thread command = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(command, ended), "ringmq-stop"));
-        int exitCode = RingmqCommand.run(environment, args);
+        int exitCode = program.applyAsInt(environment);
         ended.countDown();
         // After a signal this call blocks, and the process ends with the signal's exit code.
         System.exit(exitCode);

@@ -1,8 +1,8 @@
 package io.ringmq.cli.migrate;
 
 import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.step.ExecutorStepClock;
 import io.ringmq.cli.migrate.step.MigrationContext;
-import io.ringmq.cli.migrate.step.StepClock;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.ClusterAccess;
 import io.ringmq.cli.session.Session;
@@ -16,14 +16,10 @@ import io.ringmq.remoting.transport.EventLoops;
 import io.ringmq.remoting.transport.RemotingClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,7 +29,7 @@ import picocli.CommandLine.Option;
  */
 final class MigrationOptions {
     /** The exit code of a step that has to wait or is blocked. */
-    static final int NOT_YET = 3;
+    static final int NOT_YET = CliException.NOT_YET;
 
     @Option(
             names = "--from-credentials",
@@ -112,25 +108,6 @@ final class MigrationOptions {
             throw new CliException(String.valueOf(e.getMessage()), e);
         } catch (RemotingException | MalformedBodyException | MalformedMessageException e) {
             throw new CliException("cannot read a broker's response: " + e.getMessage(), e);
-        }
-    }
-
-    private record ExecutorStepClock(Clock clock, ScheduledExecutorService timer) implements StepClock {
-        @Override
-        public long nowMs() {
-            return clock.millis();
-        }
-
-        @Override
-        public void sleep(long ms) {
-            try {
-                timer.schedule(() -> {}, ms, TimeUnit.MILLISECONDS).get();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CliException("interrupted", e);
-            } catch (ExecutionException e) {
-                throw new IllegalStateException(e);
-            }
         }
     }
 }

@@ -7,6 +7,7 @@ import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendException;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -41,6 +42,10 @@ final class InputProducer implements AutoCloseable {
             }
             return CompletableFuture.failedFuture(failure);
         });
+    }
+
+    Duration timeout() {
+        return first.defaultOptions().timeout();
     }
 
     @Override

@@ -160,7 +160,8 @@ public final class ProduceCommand implements Callable<Integer> {
                     (message, selector) -> producer.send(message, named == null ? selector : named),
                     receipts,
                     whole ? "" : arguments.isEmpty() ? "line" : "message",
-                    new InputQueueAssigner(session.clock().millis(), isImport()));
+                    new InputQueueAssigner(session.clock().millis(), isImport()),
+                    new SendWindow(session.clock()::millis, producer.timeout()));
             try {
                 sendAll(in, charset, pipeline, receipts);
             } catch (OutputException e) {

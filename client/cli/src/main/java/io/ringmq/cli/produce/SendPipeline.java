@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class SendPipeline {
-    static final int MAX_PENDING_MESSAGES = 4096;
     static final int MAX_PENDING_BYTES = 4 << 20;
 
     /** The body size that every broker accepts. */
@@ -31,6 +30,7 @@ final class SendPipeline {
     private final Listener listener;
     private final String unit;
     private final InputQueueAssigner queues;
+    private final SendWindow window;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private long pendingBytes;
     private long sent;
@@ -54,11 +54,13 @@ final class SendPipeline {
             BiFunction<Message, QueueSelector, CompletableFuture<SendReceipt>> producer,
             Listener listener,
             String unit,
-            InputQueueAssigner queues) {
+            InputQueueAssigner queues,
+            SendWindow window) {
         this.producer = producer;
         this.listener = listener;
         this.unit = unit;
         this.queues = queues;
+        this.window = window;
     }
 
     /** Returns the number of acknowledged messages. */
@@ -93,7 +95,7 @@ final class SendPipeline {
     }
 
     private boolean isFull() {
-        return pending.size() >= MAX_PENDING_MESSAGES || pendingBytes >= MAX_PENDING_BYTES;
+        return window.isFull(pending.size()) || pendingBytes >= MAX_PENDING_BYTES;
     }
 
     /** Waits until all messages are acknowledged. */
@@ -134,6 +136,7 @@ final class SendPipeline {
             SendReceipt receipt = oldest.receipt.get();
             removeOldest();
             sent++;
+            window.onAcknowledged();
             listener.stored(oldest.number, receipt);
             return null;
         } catch (ExecutionException e) {

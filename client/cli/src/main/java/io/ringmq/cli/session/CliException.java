@@ -10,6 +10,9 @@ public final class CliException extends RuntimeException {
     /** The exit code for an invalid command line; nothing was done. */
     public static final int USAGE = 2;
 
+    /** The exit code of a step that has to wait or is blocked. */
+    public static final int NOT_YET = 3;
+
     /** The exit code for a key that is absent from a table. */
     public static final int ABSENT = 4;
 

@@ -136,6 +136,65 @@ class ClusterCommandTest {
     }
 
     @Test
+    void externalHostsGoIntoTheSettingsAndCertificatesOfTheirNodes() throws IOException, GeneralSecurityException {
+        String printed = succeed(INIT + " --external A.example.com,203.0.113.2,10.0.0.200 --alt-names lb");
+        Files.writeString(file("east/broker.properties"), "externalRingAddress=lb\n", StandardOpenOption.APPEND);
+        assertRefused("cluster add-node d --dir prod", "name its host with --external");
+        assertRefused("cluster add-node d --dir prod --external 203.0.113.2", "n1 and n3 would both be at");
+        succeed("cluster add-node d --dir prod --external d.example.com");
+        succeed("cluster renew --dir prod");
+
+        assertTrue(printed.contains("-n 'a.example.com:19876;203.0.113.2:19876;10.0.0.200:19876'"), printed);
+        assertSettings("n0", "externalAddress=a.example.com");
+        assertUsable("n0", "10.0.0.1", "a.example.com", "lb");
+        assertUsable("east", "10.0.0.200", "lb");
+        assertSettings("n3", "externalAddress=d.example.com", "externalRingAddress=lb");
+        assertUsable("n3", "d", "d.example.com", "lb");
+    }
+
+    @Test
+    void theSecondNodeGetsNoNameOfTheFirst() throws IOException, GeneralSecurityException {
+        succeed("cluster init --nodes a --external x --dir prod");
+        succeed("cluster add-node b --external y --dir prod");
+
+        assertUsable("n1", "b", "y");
+    }
+
+    @Test
+    void aNodeWhoseFolderIsDeletedIsLeftOutAndFreesItsHost() throws IOException {
+        succeed("cluster init --nodes a,b,c --dir prod --open");
+        succeed("cluster add-node d --dir prod");
+        ClusterFolder.delete(file("n2"));
+
+        TestRun run = run("cluster add-node e --dir prod");
+
+        assertSettings(
+                "n4", "members=n0=a:10900,n1=b:10900,n3=d:10900,n4=e:10900", "namesrvAddr=a:9876;b:9876;d:9876;e:9876");
+        assertTrue(run.err().contains("n2 has no folder here"), run.err());
+        succeed("cluster add-node c --dir prod");
+        assertSettings("n5", "namesrvAddr=a:9876;b:9876;d:9876;e:9876;c:9876");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"embeddedNamesrvPort=9877, namesrvAddr=a:9876;b:9877", "'', namesrvAddr=a:9876"})
+    void anAddedNodeListsOnlyTheNameserverThatItRuns(String setting, String nameservers) throws IOException {
+        succeed("cluster init --nodes a --dir prod --open");
+        String edited = read("n0/broker.properties").replace("embeddedNamesrvPort=9876", setting);
+        Files.writeString(file("n0/broker.properties"), edited);
+
+        succeed("cluster add-node b --dir prod");
+
+        assertSettings("n1", nameservers);
+    }
+
+    @Test
+    void aCertificateForLocalhostHasThatNameAndItsAddress() throws IOException, GeneralSecurityException {
+        succeed(INIT + " --alt-names localhost");
+
+        assertUsable("n0", "10.0.0.1", "127.0.0.1", "localhost");
+    }
+
+    @Test
     void aRunningServerAcceptsARenewedCertificate() throws IOException, GeneralSecurityException {
         succeed(INIT + " --days 1 --alt-names lb");
         TlsFiles server = TlsFiles.read(file("n0/node.pem"), file("n0/node.key"), file("n0/authority.pem"));
@@ -189,6 +248,11 @@ class ClusterCommandTest {
             init --dir new --nodes http://a                 | is not a host name
             init --dir new --nodes my_host                  | is not a host name
             init --dir new --nodes a,b,localhost            | cannot reach 127.0.0.1
+            init --dir new --nodes a,b,c --external x,y     | it has 2 for 3
+            init --dir new --nodes a,b,c --external x,y,X   | n0 and n2 would both be at x
+            init --dir new --nodes a,b,c --external b,y,z   | n0 and n1 would both be at b
+            init --dir new --nodes a,b,c --external x,a,z   | n0 and n1 would both be at a
+            init --dir new --nodes a --external x:31000     | has a port
             init --dir new --nodes a --alt-names b_         | is not a host name
             init --dir new --nodes a --days 0               | at least 1
             init --dir new --nodes a --days 2147483647      | not covered by its authority
@@ -237,6 +301,34 @@ class ClusterCommandTest {
         assertRefused("cluster info -n 127.0.0.1:23001 --key-file none.key --timeout 1h", "none.key");
         Files.delete(file("authority.pem"));
         assertRefused("cluster status -n 127.0.0.1:23001 --timeout 1h", "authority.pem");
+    }
+
+    @Test
+    void badInputToTheCommandsForRingsChangesNothing() throws IOException {
+        succeed(INIT);
+        String connection = " -n 127.0.0.1:23001";
+
+        assertRefused("cluster add-ring 1st --dir prod" + connection, "starts with a letter");
+        assertRefused("cluster add-ring a-standby --dir prod" + connection, "-standby");
+        assertRefused("cluster add-ring b --port 70000 --dir prod" + connection, "--port is 1 to 65535");
+        assertRefused("cluster retire-ring b --dir test" + connection, "--dir must name");
+        assertRefused("cluster spread" + connection, "name the topics");
+        assertRefused("cluster spread t --ordered t --unordered t" + connection, "cannot be both");
+        assertRefused("cluster spread t --route-interval 0s" + connection, "more than 0");
+    }
+
+    @Test
+    void theSettingRingsIsReplacedInTheFoldersOfNodesAndInherited() throws IOException {
+        succeed(INIT);
+        String before = read("n0/broker.properties");
+        Files.writeString(file("n0/broker.properties"), "rings = a:1,\\\n  b:2\n" + before);
+
+        List<Path> changed = new ClusterFolder(file("")).setRings(Map.of("n0", "b:2", "east", "b:2", "other", "c:3"));
+
+        assertEquals(2, changed.size());
+        assertEquals(before + "rings=b:2\n", read("n0/broker.properties"));
+        succeed("cluster add-node 10.0.0.4 --dir prod");
+        assertSettings("n3", "rings=b:2");
     }
 
     private void assertUsable(String node, String... names) throws IOException, GeneralSecurityException {

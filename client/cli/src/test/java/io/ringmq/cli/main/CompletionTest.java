@@ -55,6 +55,7 @@ class CompletionTest {
         assertEquals("--from", complete("consume orders --fr", ""));
         assertEquals("first last", complete("consume orders --from ", ""));
         assertEquals("fifo", complete("topic create t --type fi", ""));
+        assertEquals("user topic group", complete("quota set ", ""));
         assertTrue(Files.notExists(directory.resolve("asked")));
     }
 

@@ -2,6 +2,7 @@ package io.ringmq.cli.produce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.cli.session.CliException;
 import io.ringmq.client.producer.Message;
@@ -9,6 +10,7 @@ import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.MessageQueue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,23 +26,34 @@ class SendPipelineTest {
             .mapToObj(id -> new MessageQueue("t", "ring-0", id))
             .toList();
     private static final int BROKER_LIMIT = 100_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final List<Integer> queues = new ArrayList<>();
-    private final SendPipeline sending =
-            new SendPipeline(this::send, (number, receipt) -> {}, "line", new InputQueueAssigner(7, true));
+    private final SendPipeline sending = new SendPipeline(
+            this::send,
+            (number, receipt) -> {},
+            "line",
+            new InputQueueAssigner(7, true),
+            new SendWindow(() -> this.nowMs, TIMEOUT));
     private List<MessageQueue> route = QUEUES;
     private int inFlight;
     private int maxInFlight;
+    private long nowMs;
+    private long msPerMessage;
+    private long longestWaitMs;
 
     /** Acts as the slowest possible broker, which responds only when the sender waits. */
     private CompletableFuture<SendReceipt> send(Message message, QueueSelector selector) {
         MessageQueue queue = selector.select(route, message);
         queues.add(queue.queueId());
         maxInFlight = Math.max(maxInFlight, ++inFlight);
+        long sentMs = nowMs;
         return new CompletableFuture<>() {
             @Override
             public SendReceipt get() throws InterruptedException, ExecutionException {
                 inFlight--;
+                nowMs += msPerMessage;
+                longestWaitMs = Math.max(longestWaitMs, nowMs - sentMs);
                 if (message.flag() < 0 || message.body().remaining() > BROKER_LIMIT) {
                     completeExceptionally(new ClientException("refused", null));
                 }
@@ -58,10 +71,20 @@ class SendPipelineTest {
     void messagesInFlightAreBoundedInBytesAndInNumber() {
         sendAll(200, Message.of("t", new byte[64 << 10]));
         assertEquals(SendPipeline.MAX_PENDING_BYTES >> 16, maxInFlight);
-        sendAll(3 * SendPipeline.MAX_PENDING_MESSAGES, Message.of("t", "x"));
-        assertEquals(SendPipeline.MAX_PENDING_MESSAGES, maxInFlight);
+        sendAll(3 * SendWindow.MAX_MESSAGES, Message.of("t", "x"));
+        assertEquals(SendWindow.MAX_MESSAGES, maxInFlight);
         sending.drain();
         assertEquals(queues.size(), sending.sent());
+    }
+
+    @Test
+    void aQuotaSlowsTheInputBeforeItsMessagesTimeOut() {
+        // A quota of 100 messages a second lets that many pass at once.
+        sendAll(100, Message.of("t", "x"));
+        msPerMessage = 10;
+        sendAll(2 * SendWindow.MAX_MESSAGES, Message.of("t", "x"));
+        sending.drain();
+        assertTrue(longestWaitMs < TIMEOUT.toMillis() / 2, longestWaitMs + " ms");
     }
 
     @Test

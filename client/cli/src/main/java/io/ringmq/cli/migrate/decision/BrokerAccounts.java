@@ -117,7 +117,9 @@ public record BrokerAccounts(
         }
         try {
             UserBody.requireName(name);
-            UserBody.requireSecret(secret);
+            if (!UserRules.isSealed(secret)) {
+                UserBody.requireSecret(secret);
+            }
             return null;
         } catch (IllegalArgumentException e) {
             return e.getMessage();

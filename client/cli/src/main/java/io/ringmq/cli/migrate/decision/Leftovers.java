@@ -28,7 +28,7 @@ import java.util.TreeSet;
 public record Leftovers(
         Map<MigrationState, Long> states, List<Leftover> messages, List<String> blindSpots, long stored) {
     /** The placeholder group name for messages that no group reads. */
-    static final String NOBODY = "nobody";
+    public static final String NOBODY = "nobody";
 
     /** The settings with which RocketMQ 5 stores messages where no request can count them. */
     private static final Map<String, String> UNCOUNTABLE_STORES = new TreeMap<>(Map.of(

@@ -59,12 +59,19 @@ public record Preparation(
             moving.add(topic.name());
             addOffsets(inventory, ring, desired, offsets);
         }
-        Set<List<String>> set = ringModes.stream().map(Preparation::key).collect(Collectors.toCollection(HashSet::new));
-        List<SetRequestModeBody> modes = oldModes.stream()
-                .filter(mode -> moving.contains(mode.topic()) && GroupNames.reasonInvalid(mode.consumerGroup()) == null)
-                .filter(mode -> set.add(key(mode)))
+        List<SetRequestModeBody> modes = modes(oldModes, ringModes).stream()
+                .filter(mode -> moving.contains(mode.topic()))
                 .toList();
         return new Preparation(groups(inventory, ring), modes, topics, offsets);
+    }
+
+    /** Returns the request modes that a ring lacks. */
+    public static List<SetRequestModeBody> modes(List<SetRequestModeBody> all, List<SetRequestModeBody> ofRing) {
+        Set<List<String>> set = ofRing.stream().map(Preparation::key).collect(Collectors.toCollection(HashSet::new));
+        return all.stream()
+                .filter(mode -> GroupNames.reasonInvalid(mode.consumerGroup()) == null)
+                .filter(mode -> set.add(key(mode)))
+                .toList();
     }
 
     /** Returns the dead-letter topics that an application consumes. */
@@ -98,7 +105,7 @@ public record Preparation(
      * Adds initial offsets, without which a group that starts late would begin at the end of the queue. Broadcasting
      * clients store their own offsets.
      */
-    private static void addOffsets(
+    public static void addOffsets(
             MigrationInventory inventory,
             BrokerMetadata ring,
             TopicConfig topic,
@@ -121,7 +128,7 @@ public record Preparation(
      * Returns the groups to write. A group that a heartbeat created on the ring with defaults gets the old settings; a
      * group with other settings keeps them.
      */
-    private static List<SubscriptionGroupBody> groups(MigrationInventory inventory, BrokerMetadata ring) {
+    public static List<SubscriptionGroupBody> groups(MigrationInventory inventory, BrokerMetadata ring) {
         return inventory.groups().values().stream()
                 .filter(group -> GroupNames.reasonInvalid(group.groupName()) == null)
                 .filter(group -> {

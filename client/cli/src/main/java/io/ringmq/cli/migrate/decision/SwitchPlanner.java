@@ -4,8 +4,6 @@ import io.ringmq.cli.migrate.decision.SwitchAction.Change;
 import io.ringmq.cli.migrate.decision.SwitchAction.Done;
 import io.ringmq.cli.migrate.decision.SwitchAction.Refuse;
 import io.ringmq.cli.migrate.decision.SwitchAction.Wait;
-import io.ringmq.cli.terminal.TerminalText;
-import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import java.util.Collection;
@@ -29,12 +27,10 @@ import org.jspecify.annotations.Nullable;
  * topic has {@link TopicConfig#LATE_SENDS}.
  */
 public final class SwitchPlanner {
-    /** The largest backlog with which an ordered topic is closed. Its producers fail until the backlog has drained. */
-    static final long MAX_BACKLOG = 10_000;
-
     private final MigrationInventory inventory;
     private final TopicPlacement topic;
     private final Direction direction;
+    private final ReaderChecks readers;
     private final boolean ordered;
     private final Set<String> source;
     private final Set<String> sourceWriters;
@@ -44,6 +40,7 @@ public final class SwitchPlanner {
         this.inventory = inventory;
         this.topic = topic;
         this.direction = direction;
+        readers = new ReaderChecks(inventory, topic.name());
         boolean back = direction == Direction.BACK;
         ordered = !inventory.choices().force() && inventory.reasonOrdered(topic) != null;
         source = (back ? topic.rings() : topic.old()).keySet();
@@ -130,7 +127,8 @@ public final class SwitchPlanner {
 
     /** Switches an unordered topic. The target opens before the source closes, so that no send fails. */
     private SwitchAction switchUnordered(TopicObservation observation) {
-        String reason = Optional.ofNullable(unknownOrder()).orElseGet(() -> absentConsumer(observation));
+        String reason = Optional.ofNullable(readers.unknownOrder())
+                .orElseGet(() -> readers.absentConsumer(targets(), observation));
         if (reason != null) {
             return new Wait(reason);
         }
@@ -147,7 +145,8 @@ public final class SwitchPlanner {
         boolean begun = direction == Direction.TO_RINGS && isClosing(observation);
         String reason = begun
                 ? null
-                : Optional.ofNullable(absentConsumer(observation)).orElseGet(() -> slowConsumer(observation));
+                : Optional.ofNullable(readers.absentConsumer(targets(), observation))
+                        .orElseGet(() -> readers.slowConsumer(blocking(observation), observation));
         if (reason != null) {
             return new Wait(reason);
         }
@@ -179,7 +178,7 @@ public final class SwitchPlanner {
             return new Wait("producers may still use their old routes");
         }
         return blocking(observation)
-                .<SwitchAction>map(leftover -> new Wait(backlog(leftover, observation)))
+                .<SwitchAction>map(leftover -> new Wait(readers.backlog(leftover, observation)))
                 .findFirst()
                 .orElseGet(this::open);
     }
@@ -305,64 +304,6 @@ public final class SwitchPlanner {
 
     private static int perm(TopicConfig config, boolean writable) {
         return writable ? config.perm() | Permissions.WRITE : config.perm() & ~Permissions.WRITE;
-    }
-
-    private @Nullable String unknownOrder() {
-        if (inventory.choices().force() || inventory.choices().unordered().contains(topic.name())) {
-            return null;
-        }
-        return inventory.subscribers(topic.name()).stream()
-                .filter(group -> group.orderly().isEmpty())
-                .map(group -> "group " + group.name()
-                        + " does not report whether it consumes in order; give --ordered or --unordered")
-                .findFirst()
-                .orElse(null);
-    }
-
-    /**
-     * Describes a consumer that does not yet read from a target, or returns null. A broadcasting client starts a new
-     * queue at its end, so it must have the queues before the first message arrives.
-     */
-    private @Nullable String absentConsumer(TopicObservation observation) {
-        for (RunningGroup group :
-                inventory.choices().force() ? List.<RunningGroup>of() : inventory.subscribers(topic.name())) {
-            for (String target : targets()) {
-                Set<String> arrived =
-                        observation.members().getOrDefault(target, Map.of()).getOrDefault(group.name(), Set.of());
-                for (String client : group.clients().keySet()) {
-                    if (!arrived.contains(client) || !readsIfBroadcasting(group, client, target)) {
-                        return "client " + client + " of group " + group.name() + " does not read from " + target
-                                + " yet";
-                    }
-                }
-            }
-        }
-        return null;
-    }
-
-    private boolean readsIfBroadcasting(RunningGroup group, String client, String broker) {
-        Map<String, Map<MessageQueue, Long>> queues = group.broadcast();
-        return queues == null
-                || queues.getOrDefault(client, Map.of()).containsKey(new MessageQueue(topic.name(), broker, 0));
-    }
-
-    private @Nullable String slowConsumer(TopicObservation observation) {
-        return blocking(observation)
-                .filter(leftover -> leftover.count() > MAX_BACKLOG || !isRunning(leftover, observation))
-                .map(leftover -> backlog(leftover, observation))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private boolean isRunning(Leftover leftover, TopicObservation observation) {
-        return inventory.running().containsKey(leftover.group())
-                || observation.advancing().contains(leftover.group());
-    }
-
-    private String backlog(Leftover leftover, TopicObservation observation) {
-        return "group " + leftover.group() + " has " + TerminalText.count(leftover.count(), "message") + " left on "
-                + leftover.broker()
-                + (isRunning(leftover, observation) ? "" : " and does not run; start it, or give --abandon");
     }
 
     private @Nullable String routeProblem(TopicObservation observation) {

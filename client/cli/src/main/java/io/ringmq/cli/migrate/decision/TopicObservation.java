@@ -3,6 +3,7 @@ package io.ringmq.cli.migrate.decision;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The observed state of a topic that is being switched, apart from its settings.
@@ -25,4 +26,11 @@ public record TopicObservation(
         Map<String, Map<String, Set<String>>> members,
         List<Leftover> unread,
         Set<String> advancing,
-        boolean settled) {}
+        boolean settled) {
+
+    /** Returns this observation with further messages that have not been consumed. */
+    public TopicObservation plus(List<Leftover> more) {
+        List<Leftover> all = Stream.concat(unread.stream(), more.stream()).toList();
+        return new TopicObservation(routes, fixedRoute, staleSlaves, members, all, advancing, settled);
+    }
+}

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Reads and writes users and their rights. */
-final class AccountTransfer {
+public final class AccountTransfer {
 
     private AccountTransfer() {}
 
@@ -43,7 +43,7 @@ final class AccountTransfer {
         return new BrokerAccounts(authenticates, checksRights, true, stored.users(), stored.rights());
     }
 
-    static BrokerAccounts ofRing(BrokerNodes ring) {
+    public static BrokerAccounts ofRing(BrokerNodes ring) {
         return read(ring, true, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
     }
 
@@ -84,7 +84,7 @@ final class AccountTransfer {
     }
 
     /** Writes users and rights one at a time, because a ring processes only one change to its users at a time. */
-    static void write(BrokerNodes ring, BrokerAccounts missing) {
+    public static void write(BrokerNodes ring, BrokerAccounts missing) {
         missing.users().values().forEach(user -> ring.master().invoke(UserRules.create(user)));
         missing.rights().forEach((name, acl) -> ring.master().invoke(UserRules.createPolicies(name, acl.policies())));
     }

@@ -4,12 +4,16 @@ import io.ringmq.cli.migrate.decision.BrokerMetadata;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupList;
 import io.ringmq.remoting.body.MigrationBodies;
+import io.ringmq.remoting.body.PopBodies.RequestModeTable;
+import io.ringmq.remoting.body.PopBodies.SetRequestModeBody;
 import io.ringmq.remoting.body.StatsBodies.QueueOffsets;
 import io.ringmq.remoting.body.StatsBodies.TopicStatsBody;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueueOffsetHeader;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicStatsHeader;
@@ -19,6 +23,8 @@ import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.inspect.QueryResults.Configuration;
+import io.ringmq.server.inspect.RecordJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,7 +40,7 @@ import java.util.stream.IntStream;
  * @param master the node that accepts changes
  * @param slaves the other nodes
  */
-record BrokerNodes(String name, String cluster, boolean isRing, ServerClient master, List<ServerClient> slaves) {
+public record BrokerNodes(String name, String cluster, boolean isRing, ServerClient master, List<ServerClient> slaves) {
     /**
      * The version numbers of the RocketMQ releases that introduced new requests. Older brokers may not respond to those
      * requests at all.
@@ -46,7 +52,7 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
     static final int V5_3_0 = 473;
 
     /** The most topics or groups in one list request. */
-    static final int MAX_LIST = 1_000;
+    public static final int MAX_LIST = 1_000;
 
     private static final int PULL_MESSAGES = 32;
 
@@ -54,7 +60,7 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
         return master.invoke(Command.request(code, Map.of()), accepted);
     }
 
-    BrokerMetadata fetchMetadata() {
+    public BrokerMetadata fetchMetadata() {
         PagedListing<TopicConfig> topics = PagedListing.topics(master);
         PagedListing<SubscriptionGroupBody> groups = PagedListing.groups(master);
         return new BrokerMetadata(
@@ -70,7 +76,7 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
     }
 
     /** Fetches the broker's settings. RocketMQ writes them as lines of name and value, without escaping. */
-    private Map<String, String> settings() {
+    public Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>();
         StandardCharsets.UTF_8
                 .decode(request(RequestCode.GET_BROKER_CONFIG).body().duplicate())
@@ -80,6 +86,30 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> settings.put(parts[0].strip(), parts[1].strip()));
         return settings;
+    }
+
+    /** Fetches the settings of a node of a ring, with their sources. */
+    public static Configuration configuration(ServerClient node) {
+        return RecordJson.decode(
+                node.invoke(Command.request(RequestCode.INSPECT_SETTINGS, Map.of()))
+                        .body(),
+                Configuration.class);
+    }
+
+    /** Returns the request modes that operators have set. */
+    public List<SetRequestModeBody> modes() {
+        return RequestModeTable.decode(
+                        request(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE).body())
+                .modes();
+    }
+
+    public static Command putMode(SetRequestModeBody mode) {
+        return Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE, Map.of()).withBody(mode.encode());
+    }
+
+    /** Builds a commit that is marked as forwarded. It only moves an offset forward, so it cannot undo a consumer's commit. */
+    public static Command putOffset(UpdateConsumerOffsetHeader offset) {
+        return LeaderFields.markRelayed(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, offset));
     }
 
     private Map<String, Map<String, Map<Integer, Long>>> offsets() {
@@ -97,7 +127,7 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
     }
 
     /** Returns offset ranges by topic and queue id, omitting topics that the broker does not have. */
-    Map<String, Map<Integer, QueueOffsets>> queues(BrokerMetadata metadata, Collection<String> topics) {
+    public Map<String, Map<Integer, QueueOffsets>> queues(BrokerMetadata metadata, Collection<String> topics) {
         Map<String, Map<Integer, QueueOffsets>> queues = new TreeMap<>();
         master.invokeEach(
                 topics,
@@ -176,17 +206,17 @@ record BrokerNodes(String name, String cluster, boolean isRing, ServerClient mas
      * Builds a request that writes several topics. RocketMQ accepts lists from 5.3 on, and saves and registers its
      * topics once per list.
      */
-    static Command putTopics(List<TopicConfig> topics) {
+    public static Command putTopics(List<TopicConfig> topics) {
         return Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, Map.of())
                 .withBody(new TopicConfigList(topics).encode());
     }
 
-    static Command putGroups(List<SubscriptionGroupBody> groups) {
+    public static Command putGroups(List<SubscriptionGroupBody> groups) {
         return Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, Map.of())
                 .withBody(new SubscriptionGroupList(groups).encode());
     }
 
-    static <T> List<List<T>> partition(List<T> items, int size) {
+    public static <T> List<List<T>> partition(List<T> items, int size) {
         return IntStream.range(0, (items.size() + size - 1) / size)
                 .mapToObj(part -> items.subList(part * size, Math.min(items.size(), (part + 1) * size)))
                 .toList();

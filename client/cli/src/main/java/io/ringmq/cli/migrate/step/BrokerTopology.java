@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param nameservers the nameservers that responded
  * @param findings the problems found with the nameservers
  */
-record BrokerTopology(
+public record BrokerTopology(
         List<ServerClient> nameservers, List<BrokerNodes> old, List<BrokerNodes> rings, List<Finding> findings) {
     /**
      * The most requests in flight. RocketMQ serves admin requests with 16 threads, whereas a ring batches requests into
@@ -35,32 +35,8 @@ record BrokerTopology(
     private static final long MASTER = 0;
 
     static BrokerTopology find(MigrationContext context, List<BrokerNodes> known) {
-        BrokerClassifier kinds = new BrokerClassifier(context.toRings()::invoke);
-        Map<ServerClient, CompletableFuture<Listing>> pending = new LinkedHashMap<>();
-        for (String address : context.nameservers()) {
-            pending.put(
-                    new ServerClient("nameserver", address, context.toRings(), "--credentials", OLD_WINDOW),
-                    kinds.query(address));
-        }
-        Map<ServerClient, Listing> listings = new LinkedHashMap<>();
         List<Finding> findings = new ArrayList<>();
-        pending.forEach((nameserver, response) -> {
-            try {
-                listings.put(nameserver, nameserver.await(response));
-            } catch (UnavailableException e) {
-                findings.add(Finding.warning("nameserver " + nameserver.address(), String.valueOf(e.getMessage())));
-            }
-        });
-        if (listings.isEmpty()) {
-            throw new UnavailableException(findings.get(0).text(), null);
-        }
-        for (BrokerNodes broker : known) {
-            if (listings.values().stream()
-                    .noneMatch(listing -> (broker.isRing() ? listing.rings() : listing.rocketMqBrokers())
-                            .containsKey(broker.name()))) {
-                throw new UnavailableException(broker.master().label() + " is unreachable", null);
-            }
-        }
+        Map<ServerClient, Listing> listings = list(context, known, findings);
         List<BrokerNodes> rings =
                 rings(context, Listing.merge(listings.values(), Listing::rings).values());
         listings.forEach((nameserver, listing) -> rings.stream()
@@ -78,11 +54,62 @@ record BrokerTopology(
                 findings);
     }
 
-    List<BrokerNodes> all() {
+    /**
+     * Finds the rings of one cluster, for a move between them. Topics may move from any of them, so they take the place
+     * of the {@link #old} brokers.
+     */
+    public static BrokerTopology ofRings(MigrationContext context, List<BrokerNodes> known) {
+        List<Finding> findings = new ArrayList<>();
+        Map<ServerClient, Listing> listings = list(context, known, findings);
+        List<BrokerData> rings = Listing.merge(listings.values(), Listing::rings).values().stream()
+                .filter(ring -> context.oldCluster() == null || ring.cluster().equals(context.oldCluster()))
+                .toList();
+        if (rings.isEmpty()) {
+            throw new CliException("the nameservers know no ring"
+                    + (context.oldCluster() == null ? "" : " of cluster '" + context.oldCluster() + "'"));
+        }
+        if (rings.stream().map(BrokerData::cluster).distinct().count() > 1) {
+            throw new CliException("these nameservers serve several clusters; name one with --cluster");
+        }
+        return new BrokerTopology(List.copyOf(listings.keySet()), rings(context, rings), List.of(), findings);
+    }
+
+    /** Returns the listings of the nameservers that respond, and adds a finding for each of the others. */
+    private static Map<ServerClient, Listing> list(
+            MigrationContext context, List<BrokerNodes> known, List<Finding> findings) {
+        BrokerClassifier kinds = new BrokerClassifier(context.toRings()::invoke);
+        Map<ServerClient, CompletableFuture<Listing>> pending = new LinkedHashMap<>();
+        for (String address : context.nameservers()) {
+            pending.put(
+                    new ServerClient("nameserver", address, context.toRings(), "--credentials", OLD_WINDOW),
+                    kinds.query(address));
+        }
+        Map<ServerClient, Listing> listings = new LinkedHashMap<>();
+        pending.forEach((nameserver, response) -> {
+            try {
+                listings.put(nameserver, nameserver.await(response));
+            } catch (UnavailableException e) {
+                findings.add(Finding.warning("nameserver " + nameserver.address(), String.valueOf(e.getMessage())));
+            }
+        });
+        if (listings.isEmpty()) {
+            throw new UnavailableException(findings.get(0).text(), null);
+        }
+        for (BrokerNodes broker : known) {
+            if (listings.values().stream()
+                    .noneMatch(listing -> (broker.isRing() ? listing.rings() : listing.rocketMqBrokers())
+                            .containsKey(broker.name()))) {
+                throw new UnavailableException(broker.master().label() + " is unreachable", null);
+            }
+        }
+        return listings;
+    }
+
+    public List<BrokerNodes> all() {
         return Stream.concat(old.stream(), rings.stream()).toList();
     }
 
-    BrokerNodes byName(String name) {
+    public BrokerNodes byName(String name) {
         return all().stream()
                 .filter(broker -> broker.name().equals(name))
                 .findFirst()

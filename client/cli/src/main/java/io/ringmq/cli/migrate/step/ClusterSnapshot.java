@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A snapshot of both clusters: their settings, their offsets and the connected consumers. */
-final class ClusterSnapshot {
+public final class ClusterSnapshot {
     /** The most clients of a non-broadcasting group that are queried, one after the other, for how they consume. */
     private static final int MAX_CLIENTS_QUERIED = 3;
 
@@ -61,7 +61,7 @@ final class ClusterSnapshot {
      *
      * @param relevant selects the groups whose consumers are looked up
      */
-    ClusterSnapshot(
+    public ClusterSnapshot(
             MigrationContext context, BrokerTopology brokers, OperatorChoices choices, Predicate<String> relevant) {
         this.brokers = brokers;
         context.progress().accept(() -> "reading topics, groups and offsets");
@@ -92,11 +92,11 @@ final class ClusterSnapshot {
         });
     }
 
-    BrokerTopology brokers() {
+    public BrokerTopology brokers() {
         return brokers;
     }
 
-    MigrationInventory inventory() {
+    public MigrationInventory inventory() {
         return inventory;
     }
 

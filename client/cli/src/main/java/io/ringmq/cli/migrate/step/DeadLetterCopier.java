@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * Copies the dead letters of the old brokers that no ring has yet. Each copy records its origin and copies are sent one
  * at a time, so an interrupted run can resume from the rings' dead-letter topics.
  */
-final class DeadLetterCopier {
+public final class DeadLetterCopier {
     /** The property that holds the origin of a copy, as {@code BROKER:QUEUE:OFFSET}. */
     private static final String ORIGIN = "MIGRATED_FROM";
 
@@ -110,7 +110,7 @@ final class DeadLetterCopier {
                 }
                 makeReadable(range);
                 range.broker().read(range.topic(), range.queueId(), range.from(), range.to(), message -> {
-                    ring.invoke(send(range, message));
+                    ring.invoke(send(range.broker().name(), range.group(), message));
                     copied.run();
                 });
             } catch (CliException e) {
@@ -139,13 +139,13 @@ final class DeadLetterCopier {
      * Builds a request that sends the copy as a retry with no attempts left, so that the ring keeps the name of the
      * original topic.
      */
-    private static Command send(UncopiedRange range, WireMessage message) {
+    public static Command send(String broker, String group, WireMessage message) {
         Map<String, String> properties = new LinkedHashMap<>(MessageProperties.parse(message.properties()));
         properties.keySet().removeIf(name -> DROPPED.contains(name) || name.startsWith("TIMER_"));
-        properties.put(ORIGIN, range.broker().name() + ":" + range.queueId() + ":" + message.queueOffset());
+        properties.put(ORIGIN, broker + ":" + message.queueId() + ":" + message.queueOffset());
         SendMessageHeader header = new SendMessageHeader(
-                range.group(),
-                TopicNames.retry(range.group()),
+                group,
+                TopicNames.retry(group),
                 TopicNames.AUTO_CREATE_TEMPLATE,
                 1,
                 0,

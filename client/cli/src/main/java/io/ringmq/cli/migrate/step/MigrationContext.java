@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The clusters, connections and clock that a migration step uses.
  *
  * @param toRings the transport to the rings, which also reaches the nameservers
- * @param oldCluster the old cluster's name; null if the nameservers know only one
+ * @param oldCluster the name of the cluster from which topics move; null if the nameservers know only one
  * @param ringNames the target rings; empty for all
  * @param progress receives frequent progress lines
  */
@@ -25,14 +25,14 @@ public record MigrationContext(
         StepClock time,
         Consumer<Supplier<String>> progress) {
     /** The time to keep retrying, long enough for a new RocketMQ master to be elected and registered. */
-    static final long RETRY_TIMEOUT_MS = 45_000;
+    public static final long RETRY_TIMEOUT_MS = 45_000;
 
-    static final long POLL_MS = 1_000;
+    public static final long POLL_MS = 1_000;
 
     /**
      * Returns a copy that reports no progress, for repeated work that must not overwrite a more useful progress line.
      */
-    MigrationContext quiet() {
+    public MigrationContext quiet() {
         return new MigrationContext(nameservers, toOld, toRings, oldCluster, ringNames, time, line -> {});
     }
 
@@ -43,10 +43,15 @@ public record MigrationContext(
      * @param known the brokers of an earlier snapshot, which count as unreachable if the nameservers have dropped them
      */
     <T> T withRetries(long timeoutMs, List<BrokerNodes> known, Function<BrokerTopology, T> task) {
+        return retry(timeoutMs, () -> task.apply(BrokerTopology.find(this, known)));
+    }
+
+    /** Runs a task, and retries it while it throws an {@link UnavailableException}. */
+    public <T> T retry(long timeoutMs, Supplier<T> task) {
         long failingSinceMs = Long.MAX_VALUE;
         while (true) {
             try {
-                return task.apply(BrokerTopology.find(this, known));
+                return task.get();
             } catch (UnavailableException e) {
                 failingSinceMs = Math.min(failingSinceMs, time.nowMs());
                 if (time.nowMs() - failingSinceMs >= timeoutMs) {

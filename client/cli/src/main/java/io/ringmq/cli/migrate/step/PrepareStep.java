@@ -8,11 +8,8 @@ import io.ringmq.cli.migrate.decision.MigrationInventory;
 import io.ringmq.cli.migrate.decision.OperatorChoices;
 import io.ringmq.cli.migrate.decision.Preparation;
 import io.ringmq.cli.session.CliException;
-import io.ringmq.remoting.body.PopBodies.RequestModeTable;
 import io.ringmq.remoting.body.PopBodies.SetRequestModeBody;
-import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.RequestCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -90,44 +87,26 @@ public final class PrepareStep {
         MigrationInventory inventory = snapshot.inventory();
         List<SetRequestModeBody> modes = inventory.old().stream()
                 .filter(metadata -> metadata.version() >= BrokerNodes.V5_0_0)
-                .flatMap(metadata -> modes(snapshot.brokers().byName(metadata.name())).stream())
+                .flatMap(metadata -> snapshot.brokers().byName(metadata.name()).modes().stream())
                 .toList();
         for (BrokerMetadata metadata : inventory.rings()) {
             BrokerNodes ring = snapshot.brokers().byName(metadata.name());
-            Preparation missing = Preparation.of(inventory, metadata, modes, modes(ring));
+            Preparation missing = Preparation.of(inventory, metadata, modes, ring.modes());
             write(
                     ring,
                     "groups",
                     BrokerNodes.partition(missing.groups(), BrokerNodes.MAX_LIST),
                     BrokerNodes::putGroups,
                     List::size);
-            write(
-                    ring,
-                    "modes",
-                    missing.modes(),
-                    mode -> Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE, Map.of())
-                            .withBody(mode.encode()),
-                    mode -> 1);
+            write(ring, "modes", missing.modes(), BrokerNodes::putMode, mode -> 1);
             write(
                     ring,
                     "topics",
                     BrokerNodes.partition(missing.topics(), BrokerNodes.MAX_LIST),
                     BrokerNodes::putTopics,
                     List::size);
-            // A commit that is marked as forwarded only moves an offset forward, so it cannot undo a consumer's commit.
-            write(
-                    ring,
-                    "offsets",
-                    missing.offsets(),
-                    offset -> LeaderFields.markRelayed(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, offset)),
-                    offset -> 1);
+            write(ring, "offsets", missing.offsets(), BrokerNodes::putOffset, offset -> 1);
         }
-    }
-
-    private static List<SetRequestModeBody> modes(BrokerNodes broker) {
-        return RequestModeTable.decode(
-                        broker.request(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE).body())
-                .modes();
     }
 
     private <T> void write(

@@ -25,7 +25,8 @@ import java.util.stream.IntStream;
  * @param credentialsOption the option that names the user for this server
  * @param window the most requests in flight
  */
-record ServerClient(String label, String address, SignedTransport transport, String credentialsOption, int window) {
+public record ServerClient(
+        String label, String address, SignedTransport transport, String credentialsOption, int window) {
     private static final Set<Integer> TRANSIENT_CODES =
             Set.of(ResponseCode.SYSTEM_ERROR, ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE);
 
@@ -40,12 +41,12 @@ record ServerClient(String label, String address, SignedTransport transport, Str
      *
      * @param accepted the response codes, besides success, that are not failures
      */
-    Command invoke(Command request, int... accepted) {
+    public Command invoke(Command request, int... accepted) {
         return check(request, await(send(request)), accepted);
     }
 
     /** Sends a request for each item, many concurrently, and delivers the responses in the order of the items. */
-    <K> void invokeEach(
+    public <K> void invokeEach(
             Iterable<K> items, Function<K, Command> request, BiConsumer<K, Command> onResponse, int... accepted) {
         pipeline(
                 items,

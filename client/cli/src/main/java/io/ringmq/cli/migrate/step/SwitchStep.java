@@ -123,7 +123,12 @@ public final class SwitchStep {
         this.choices = choices;
         this.direction = direction;
         this.waitMs = waitMs;
-        settleMs = routeIntervalMs + Math.min(routeIntervalMs, MAX_MARGIN_MS);
+        settleMs = settleMs(routeIntervalMs);
+    }
+
+    /** Returns the time after a change of a route by which no client sends by the previous route. */
+    public static long settleMs(long routeIntervalMs) {
+        return routeIntervalMs + Math.min(routeIntervalMs, MAX_MARGIN_MS);
     }
 
     /** Switches the given topics, or all topics if the list is empty. */

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state on which the switch of some topics depends: their routes, their slaves and their backlogs. */
-final class TopicObserver {
+public final class TopicObserver {
     private final ClusterSnapshot snapshot;
     private final Map<String, Map<String, Set<String>>> routes = new HashMap<>();
     private final Set<String> fixedRoutes = new HashSet<>();
@@ -43,7 +43,7 @@ final class TopicObserver {
      *
      * @param ordered the topics whose backlog matters
      */
-    TopicObserver(ClusterSnapshot snapshot, Collection<String> topics, Collection<String> ordered) {
+    public TopicObserver(ClusterSnapshot snapshot, Collection<String> topics, Collection<String> ordered) {
         this.snapshot = snapshot;
         snapshot.brokers().nameservers().forEach(nameserver -> readRoutes(nameserver, topics));
         for (BrokerMetadata metadata : snapshot.inventory().all()) {
@@ -59,7 +59,7 @@ final class TopicObserver {
         }
     }
 
-    Map<String, Set<String>> routes(String topic) {
+    public Map<String, Set<String>> routes(String topic) {
         return routes.getOrDefault(topic, Map.of());
     }
 
@@ -101,7 +101,7 @@ final class TopicObserver {
         return new QueueData(broker, topic.readQueueNums(), topic.writeQueueNums(), topic.perm(), topic.topicSysFlag());
     }
 
-    TopicObservation observation(String topic, Set<String> advancing, boolean settled) {
+    public TopicObservation observation(String topic, Set<String> advancing, boolean settled) {
         return new TopicObservation(
                 routes(topic),
                 fixedRoutes.contains(topic),

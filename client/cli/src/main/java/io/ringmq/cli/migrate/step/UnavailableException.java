@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a server did not respond or is temporarily unavailable. A change may have taken effect; the step can be
  * repeated.
  */
-final class UnavailableException extends RuntimeException {
-    UnavailableException(String message, @Nullable Throwable cause) {
+public final class UnavailableException extends RuntimeException {
+    public UnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

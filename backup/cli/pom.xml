@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ringmq</groupId>
+    <artifactId>ringmq</artifactId>
+    <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>ringmq-backup-cli</artifactId>
+  <name>RingMQ :: backup :: cli</name>
+
+  <dependencies>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-broker</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-cli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution><id>class-path</id></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,138 @@
+package io.ringmq.backupcli;
+
+import io.ringmq.broker.config.RingEndpoint;
+import io.ringmq.broker.config.SkippedEntry;
+import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.ring.RingParts;
+import io.ringmq.broker.state.ApplyListener;
+import io.ringmq.broker.state.PopProgress;
+import io.ringmq.broker.state.ResultSink;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.commitlog.Frame;
+import io.ringmq.store.commitlog.FrameType;
+import io.ringmq.store.queue.QueueEntry;
+import io.ringmq.store.record.RecordFormat;
+import io.ringmq.store.record.RecordReader;
+import io.ringmq.store.state.StateStore;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** The state and the log of a ring, opened without Raft in order to read its messages. Not thread-safe. */
+final class OfflineRing implements AutoCloseable {
+    private static final int RUN_BYTES = 1 << 20;
+    private static final int ENTRIES_PER_READ = 256;
+    private static final int RECORD_CHECKSUM_POSITION = 8;
+
+    private final String group;
+    private final StateStore store;
+    private final CommitLog log;
+    private final List<String> skipped;
+    private final RingParts parts;
+    private final StoredMessages messages;
+    private int runBytes;
+
+    /**
+     * Takes over a store and a log.
+     *
+     * @param skipEntries the ring's setting of that name, in canonical form
+     */
+    OfflineRing(String group, StateStore store, CommitLog log, String skipEntries) {
+        this.group = group;
+        this.store = store;
+        this.log = log;
+        skipped = List.of(skipEntries.split(";"));
+        parts = RingParts.load(store, ApplyListener.NONE);
+        parts.shared().setLogStart(log::startOffset);
+        messages = new StoredMessages(log, parts.shared());
+    }
+
+    SharedState state() {
+        return parts.shared();
+    }
+
+    /** Returns the ring's name, which the name of its group may not spell out. Each ring has a topic of its name. */
+    String name() {
+        return state().topics().stream()
+                .filter(TopicConfig::inheritable)
+                .map(TopicConfig::name)
+                .filter(topic -> new RingEndpoint(topic, 0).groupName().equals(group))
+                .findFirst()
+                .orElse(group);
+    }
+
+    /** Applies the next entry of the log. Its effects are readable after {@link #endOfRun}. */
+    void apply(long index) {
+        Frame frame = Objects.requireNonNull(log.read(index));
+        apply(frame, frame.body());
+    }
+
+    /** Applies the records of the next entry that precede the deletion of a topic. */
+    void applyUntilDeletion(long index, String topic) {
+        Frame frame = Objects.requireNonNull(log.read(index));
+        RecordReader records = new RecordReader(frame.body());
+        while (records.next()) {
+            if (DeletionSearch.deletes(records, topic)) {
+                apply(frame, frame.body().slice(0, records.payloadPosition() - RecordFormat.HEADER_BYTES));
+                return;
+            }
+        }
+    }
+
+    private void apply(Frame frame, ByteBuffer body) {
+        if (frame.type() != FrameType.DATA || isSkipped(frame)) {
+            return;
+        }
+        runBytes += body.remaining();
+        parts.fold().apply(frame.index(), frame.term(), frame.bodyOffset(), body, ResultSink.NONE);
+        if (runBytes >= RUN_BYTES) {
+            endOfRun();
+        }
+    }
+
+    private boolean isSkipped(Frame frame) {
+        ByteBuffer body = frame.body();
+        int check = body.remaining() < RecordFormat.HEADER_BYTES ? 0 : body.getInt(RECORD_CHECKSUM_POSITION);
+        String entry = new SkippedEntry("", frame.index(), check).toString();
+        return skipped.stream().anyMatch(setting -> setting.endsWith(entry) && setting.equals(name() + entry));
+    }
+
+    void endOfRun() {
+        parts.fold().endOfRun();
+        runBytes = 0;
+    }
+
+    /** Passes the messages of a queue from an offset on to a consumer, holding one at a time. */
+    void read(String topic, int queueId, long fromOffset, Consumer<WireMessage> consumer) {
+        for (long next = fromOffset; next < state().maxOffset(topic, queueId); ) {
+            List<QueueEntry> entries = state().read(topic, queueId, next, ENTRIES_PER_READ);
+            if (entries.isEmpty()) {
+                return;
+            }
+            entries.forEach(entry -> consumer.accept(MessageLayout.read(messages.read(List.of(entry)))));
+            next = entries.get(entries.size() - 1).queueOffset() + 1;
+        }
+    }
+
+    WireMessage messageAt(String topic, int queueId, long offset) {
+        return MessageLayout.read(Objects.requireNonNull(messages.inQueue(topic, queueId, offset)));
+    }
+
+    /** Returns the offset of the first message that a group had not finished. */
+    long firstUnconsumed(String consumerGroup, String topic, int queueId) {
+        PopProgress pops = state().popProgress(consumerGroup, topic, queueId);
+        long next = state().nextOffset(consumerGroup, topic, queueId);
+        return pops == null ? next : pops.offsetsInFlight().reduce(next, Math::min);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+        log.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.ringmq.backupcli;
+
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.ClusterAccess;
+import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.OutputTable;
+import io.ringmq.cli.terminal.ProgressReporter;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.AdminBuilder;
+import io.ringmq.client.admin.AdminException;
+import io.ringmq.client.admin.ResetTarget;
+import io.ringmq.client.admin.TopicDescription;
+import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.body.TopicBodies;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.PropertyNames;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Copies a topic from offline rings into a new topic of the running rings with the same names. The new topic has the
+ * attribute {@value #RESTORING} until it is complete, and only such a topic is continued. It gets its other attributes
+ * at the end, because deduplication would drop some copies.
+ */
+final class TopicCopy {
+    private static final String RESTORING = "restoring.from";
+
+    /** The attributes of a move between rings, which do not apply to the copy. */
+    private static final Set<String> NOT_COPIED =
+            Set.of(TopicBodies.TopicConfig.LATE_SENDS, TopicBodies.TopicConfig.PAUSED_SENDS, RESTORING);
+
+    private final Session session;
+    private final ClusterAccess cluster;
+    private final String topic;
+    private final String newTopic;
+
+    TopicCopy(Session session, String topic, String newTopic) throws IOException {
+        this.session = session;
+        this.cluster = session.cluster();
+        this.topic = topic;
+        this.newTopic = newTopic;
+    }
+
+    private Admin admin(String... rings) {
+        AdminBuilder builder = Admin.builder().timeout(cluster.timeout());
+        cluster.configure(builder::nameservers, builder::tls, builder::credentials);
+        return (rings.length == 0 ? builder : builder.rings(List.of(rings))).build();
+    }
+
+    /** Fails if the new topic exists, unless an interrupted restore of the same topic has created it. */
+    void requireUnusedName() {
+        try (Admin admin = admin()) {
+            if (admin.topics().describe(newTopic).settings().values().stream()
+                    .noneMatch(settings -> topic.equals(settings.attributes().get(RESTORING)))) {
+                throw new CliException("topic '" + newTopic + "' exists; give --as a name that is not in use");
+            }
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    /** Copies the topic from the rings that have it, and returns the result for each. */
+    OutputTable from(List<OfflineRing> rings) {
+        if (rings.isEmpty()) {
+            throw new CliException("no ring had a topic '" + topic + "' at that point; check the name and --at");
+        }
+        requireUnusedName();
+        rings.forEach(this::create);
+        OutputTable table = new OutputTable("topic", "ring", "messages", "groups");
+        for (OfflineRing ring : rings) {
+            try (Admin admin = admin(ring.name())) {
+                long messages = copyMessages(admin, ring);
+                table.row(
+                        newTopic,
+                        ring.name(),
+                        messages,
+                        config(ring).compacted() ? Set.of() : copyOffsets(admin, ring));
+            }
+        }
+        rings.forEach(this::complete);
+        return table;
+    }
+
+    private TopicConfig config(OfflineRing ring) {
+        return Objects.requireNonNull(ring.state().topic(topic));
+    }
+
+    /** Returns the number of queues, including those that had messages before the topic was shrunk. */
+    private int queues(OfflineRing ring) {
+        return Arrays.stream(ring.state().usedQueues(topic))
+                .map(queueId -> queueId + 1)
+                .reduce(Math.max(1, config(ring).queues()), Math::max);
+    }
+
+    private void create(OfflineRing ring) {
+        TopicOptions options = TopicOptions.none().withQueues(queues(ring));
+        try (Admin admin = admin(ring.name())) {
+            if (!exists(admin)) {
+                TopicOptions marked = options.withAttribute(RESTORING, topic);
+                boolean unused = config(ring).compacted()
+                        ? admin.topics().createCompacted(newTopic, marked)
+                        : admin.topics().create(newTopic, marked);
+            }
+        }
+    }
+
+    private boolean exists(Admin admin) {
+        try {
+            return !admin.topics().describe(newTopic).settings().isEmpty();
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private long copyMessages(Admin admin, OfflineRing ring) {
+        SharedState state = ring.state();
+        boolean compacted = config(ring).compacted();
+        List<TopicDescription.QueueRange> existing =
+                admin.topics().describe(newTopic).queues();
+        long resumed = 0;
+        try (CopySender sender = new CopySender(cluster, queues(ring));
+                ProgressReporter progress = session.output().progress()) {
+            for (int queueId : state.usedQueues(topic)) {
+                MessageQueue target = new MessageQueue(newTopic, ring.name(), queueId);
+                long first = state.minOffset(topic, queueId);
+                // A compacted queue starts over, which gives each key the same last message.
+                long done = compacted ? 0 : copiedBefore(admin, ring, target, existing);
+                resumed += done;
+                ring.read(topic, queueId, first + done, message -> {
+                    sender.send(message, target, compacted ? CopySender.ANY_OFFSET : message.queueOffset() - first);
+                    progress.update(() -> String.format("copying to %s: %,d messages", ring.name(), sender.sent()));
+                });
+            }
+            sender.flush();
+            return resumed + sender.sent();
+        }
+    }
+
+    /** Returns the number of messages that an earlier run has copied into a queue, if they are the expected ones. */
+    private long copiedBefore(
+            Admin admin, OfflineRing ring, MessageQueue target, List<TopicDescription.QueueRange> existing) {
+        long count = existing.stream()
+                .filter(range -> range.queue() == target.queueId())
+                .mapToLong(TopicDescription.QueueRange::endOffset)
+                .sum();
+        if (count == 0) {
+            return 0;
+        }
+        long last = ring.state().minOffset(topic, target.queueId()) + count - 1;
+        String id = last < ring.state().maxOffset(topic, target.queueId())
+                ? MessageProperties.find(
+                        ring.messageAt(topic, target.queueId(), last).properties(), PropertyNames.UNIQ_KEY)
+                : null;
+        if (id == null
+                || admin.messages().byId(newTopic, id).stream()
+                        .noneMatch(copy -> copy.queue().equals(target) && copy.queueOffset() == count - 1)) {
+            throw CopySender.unexpectedContent(target);
+        }
+        return count;
+    }
+
+    /** Moves the groups that still exist to the messages at which they stood, and returns their names. */
+    private Set<String> copyOffsets(Admin admin, OfflineRing ring) {
+        Set<String> groups = new TreeSet<>(ring.state().groupsConsuming(topic));
+        groups.removeIf(group -> !admin.groups().exists(group));
+        for (String group : groups) {
+            for (int queueId : ring.state().usedQueues(topic)) {
+                long first = ring.state().minOffset(topic, queueId);
+                long next = Math.min(
+                        ring.firstUnconsumed(group, topic, queueId),
+                        ring.state().maxOffset(topic, queueId));
+                var unused = admin.groups()
+                        .reset(group, newTopic, ResetTarget.offset(ring.name(), queueId, Math.max(0, next - first)));
+            }
+        }
+        return groups;
+    }
+
+    private void complete(OfflineRing ring) {
+        TopicOptions options = TopicOptions.none().withoutAttribute(RESTORING);
+        for (Map.Entry<String, String> attribute : config(ring).attributes().entrySet()) {
+            String name = attribute.getKey();
+            // The policy is fixed at creation, and the protocol cannot carry a comma.
+            if (!NOT_COPIED.contains(name)
+                    && !name.equals(TopicConfig.CLEANUP_POLICY)
+                    && !(name + attribute.getValue()).contains(",")) {
+                options = options.withAttribute(name, attribute.getValue());
+            }
+        }
+        try (Admin admin = admin(ring.name())) {
+            var unused = admin.topics().change(newTopic, options);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.ringmq.backupcli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.broker.main.BrokerProcess;
+import io.ringmq.cli.session.Environment;
+import io.ringmq.cli.terminal.Streams;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.consumer.ReceivedMessage;
+import io.ringmq.client.consumer.StartPosition;
+import io.ringmq.client.reader.Reader;
+import io.ringmq.client.route.ClientException;
+import io.ringmq.raft.FreePorts;
+import io.ringmq.raft.Polling;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A node with two rings and a nameserver in this JVM, which is backed up to a directory. */
+final class TestNode implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    final String nameserver;
+    final Path dataDir;
+    private final Path dir;
+    private final Path file;
+    private @Nullable BrokerProcess process;
+
+    record Run(int exitCode, String out, String err) {
+        String ok() {
+            assertEquals(0, exitCode, err);
+            return out;
+        }
+
+        void fails(int expectedCode, String cause) {
+            assertEquals(expectedCode, exitCode, err);
+            assertTrue(err.contains(cause) && !err.contains("internal error"), err);
+        }
+    }
+
+    TestNode(Path dir, String id) throws IOException {
+        int nameserverPort = FreePorts.take();
+        this.dir = dir;
+        nameserver = "127.0.0.1:" + nameserverPort;
+        dataDir = dir.resolve(id);
+        file = Files.write(
+                dir.resolve(id + ".properties"),
+                List.of(
+                        "nodeId=" + id,
+                        "members=" + id + "=127.0.0.1:" + FreePorts.take(),
+                        "rings=ring-0:" + FreePorts.take() + ";ring@1:" + FreePorts.take(),
+                        "namesrvAddr=" + nameserver,
+                        "embeddedNamesrvPort=" + nameserverPort,
+                        "advertisedAddress=127.0.0.1",
+                        "bindAddress=127.0.0.1",
+                        "dataDir=" + dataDir,
+                        "segmentBytes=16MiB",
+                        "flush=async",
+                        "backupUrl=file:" + dir.resolve("backup"),
+                        "backupIntervalMs=1000"));
+    }
+
+    void start() throws IOException {
+        process = BrokerProcess.start(BrokerConfig.load(file, any -> Optional.empty()), Throwable::printStackTrace);
+        Polling.until("both rings are registered", () -> {
+            try (Admin admin = admin()) {
+                return admin.rings().size() == 2;
+            } catch (ClientException e) {
+                return false;
+            }
+        });
+    }
+
+    Admin admin() {
+        return Admin.builder().nameservers(nameserver).timeout(TIMEOUT).build();
+    }
+
+    /** Runs {@code ringmq backup} with this node's settings and nameserver. */
+    Run backup(String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Environment environment = new Environment(
+                new Streams(InputStream.nullInputStream(), out, err, Set.of()),
+                Map.of("RINGMQ_NAMESRV", nameserver),
+                dir,
+                Clock.systemUTC());
+        int exitCode = BackupMain.run(environment, (line + " --config " + file).split(" "));
+        return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the messages of a topic by ring, queue and offset, from the offsets of a group. */
+    List<ReceivedMessage> read(String topic, String group) {
+        List<ReceivedMessage> messages = new ArrayList<>();
+        try (Reader reader = Reader.builder()
+                .nameservers(nameserver)
+                .group(group)
+                .topic(topic)
+                .startAt(StartPosition.EARLIEST)
+                .timeout(TIMEOUT)
+                .open()) {
+            Polling.until("the end of " + topic, () -> {
+                messages.addAll(reader.poll(Duration.ofMillis(50)));
+                return reader.isAtEnd();
+            });
+        }
+        messages.sort(Comparator.comparing(message -> message.queue().toString()));
+        return messages;
+    }
+
+    @Override
+    public void close() {
+        if (process != null) {
+            process.close();
+            process = null;
+        }
+    }
+}

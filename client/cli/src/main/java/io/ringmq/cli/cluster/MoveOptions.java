@@ -1,0 +1,170 @@
+package io.ringmq.cli.cluster;
+
+import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.migrate.step.SwitchStep;
+import io.ringmq.cli.rings.MoveLimits;
+import io.ringmq.cli.rings.MovePreview;
+import io.ringmq.cli.rings.Round;
+import io.ringmq.cli.rings.StepPreview;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.Confirmation;
+import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.Fields;
+import io.ringmq.cli.terminal.Output;
+import io.ringmq.cli.terminal.OutputTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options and the dialog of the commands that move topics between rings, as a mixin. */
+final class MoveOptions {
+    static final String EXIT_CODE =
+            "Exit code 3: the command has to wait or is blocked. It can be repeated at any time.";
+
+    @Option(
+            names = "--ordered",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "topics to treat as ordered, in addition to those detected as ordered")
+    private List<String> ordered = List.of();
+
+    @Option(
+            names = "--unordered",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "topics whose keys need not stay in order")
+    private List<String> unordered = List.of();
+
+    @Option(
+            names = "--abandon",
+            paramLabel = "GROUP",
+            split = ",",
+            description = "groups, or TOPIC@GROUP, whose unconsumed messages are not waited for")
+    private List<String> abandoned = List.of();
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "show the queue of this ordering key before and after the move")
+    private List<String> keys = List.of();
+
+    @Option(names = "--dry-run", description = "only show what would move")
+    private boolean dryRun;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "10m",
+            description = "how long to wait in total (default: 10m)")
+    private Duration wait = Duration.ZERO;
+
+    @Option(
+            names = "--drain",
+            paramLabel = "TIME",
+            defaultValue = "1m",
+            description = "how long a paused topic waits for its backlog before it reopens where it was (default: 1m)")
+    private Duration drain = Duration.ZERO;
+
+    @Option(
+            names = "--route-interval",
+            paramLabel = "TIME",
+            defaultValue = "30s",
+            description = "how often the slowest client polls its routes (default: 30s)")
+    private Duration routeInterval = Duration.ZERO;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    OperatorChoices choices() {
+        if (!Collections.disjoint(ordered, unordered)) {
+            throw CliException.usage("a topic cannot be both --ordered and --unordered");
+        }
+        return new OperatorChoices(Set.copyOf(ordered), Set.copyOf(unordered), Set.of(), Set.copyOf(abandoned), false);
+    }
+
+    MoveLimits limits() {
+        if (routeInterval.isZero()) {
+            throw CliException.usage("--route-interval must be more than 0");
+        }
+        return new MoveLimits(routeInterval.toMillis(), drain.toMillis());
+    }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
+
+    /**
+     * Shows the preview, asks for confirmation and runs the step.
+     *
+     * @return whether the step is done or, in a dry run, can begin
+     */
+    boolean run(Session session, MigrationContext context, StepPreview preview, String question, Supplier<Round> step) {
+        Output output = session.output();
+        show(output, preview);
+        // A refusal must not keep an earlier run's topic paused.
+        if (dryRun || (!preview.refused().isEmpty() && preview.moves().stream().noneMatch(MovePreview::paused))) {
+            preview.refused().forEach(output::note);
+            return preview.refused().isEmpty();
+        }
+        if (preview.moves().stream().anyMatch(move -> move.ordered().startsWith("yes"))) {
+            output.note(
+                    "An ordered topic refuses sends for about " + SwitchStep.settleMs(routeInterval.toMillis()) / 1_000
+                            + " s. If this command fails or is interrupted, the topic may refuse them until you repeat it.");
+        }
+        try {
+            confirmation.confirm(session, question);
+        } catch (IOException e) {
+            throw new CliException("cannot read the answer: " + e.getMessage(), e);
+        }
+        Round last = Round.repeat(context, wait.toMillis(), step);
+        (last.refused().isEmpty() ? last.waiting() : last.refused()).forEach(output::note);
+        return last.isDone();
+    }
+
+    private void show(Output output, StepPreview preview) {
+        OutputTable table = new OutputTable("topic", "queuesBefore", "queuesAfter", "percentOfKeysMoved", "ordered");
+        OutputTable ofKeys = new OutputTable("topic", "key", "queueBefore", "queueAfter");
+        for (MovePreview move : preview.moves()) {
+            table.row(move.topic(), move.before(), move.after(), move.movedPercent(), move.ordered());
+            keys.forEach(key -> ofKeys.row(
+                    move.topic(),
+                    key,
+                    MovePreview.queueOf(key, move.before()),
+                    MovePreview.queueOf(key, move.after())));
+        }
+        if (dryRun && output.isJson()) {
+            output.print(new Fields()
+                    .with("topics", table)
+                    .with("keys", ofKeys)
+                    .with("left", preview.left())
+                    .with("refused", preview.refused()));
+            return;
+        }
+        Stream.of(table, ofKeys).filter(shown -> !shown.isEmpty()).forEach(shown -> {
+            if (dryRun) {
+                output.print(shown, "");
+            } else {
+                output.preview(shown);
+            }
+        });
+        if (table.isEmpty()) {
+            output.note("No topic has to move.");
+        }
+        preview.left().forEach(line -> output.note("To be drained: " + line));
+    }
+
+    /** Reports that the command has more to do, and returns its exit code. */
+    int notYet(Output output) {
+        if (!dryRun) {
+            output.done("Not done yet. Repeat the command to continue.", new Fields().with("done", false));
+        }
+        return CliException.NOT_YET;
+    }
+}

@@ -1,0 +1,97 @@
+package io.ringmq.cli.cluster;
+
+import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.rings.HostedRings;
+import io.ringmq.cli.rings.MoveLimits;
+import io.ringmq.cli.rings.RetireStep;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.Fields;
+import io.ringmq.cli.terminal.Output;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Takes a ring out of service without losing a message. */
+@Command(
+        name = "retire-ring",
+        description = "Move a ring's writes away, wait until it is drained, and take it out of the cluster.",
+        footer = {"", "Example:", "  ringmq cluster retire-ring ring-0 --wait 1h", "", MoveOptions.EXIT_CODE})
+final class RetireRingCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Parameters(paramLabel = "RING", description = "its name")
+    private String name = "";
+
+    @Option(
+            names = "--to",
+            paramLabel = "RING",
+            split = ",",
+            description = "the rings for topics that take sends only on this one (default: all others)")
+    private List<String> to = List.of();
+
+    @Option(names = "--check", description = "change nothing, and fail unless the ring is retired")
+    private boolean check;
+
+    @Mixin
+    private final RingsSetting setting = new RingsSetting();
+
+    @Mixin
+    private final MoveOptions options = new MoveOptions();
+
+    @Mixin
+    private final RingConnection connection = new RingConnection();
+
+    RetireRingCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        OperatorChoices choices = options.choices();
+        MoveLimits limits = options.limits();
+        setting.check();
+        boolean done = connection.run(session, context -> {
+            RetireStep step = new RetireStep(context, choices, limits, name, Set.copyOf(to));
+            if (check && !context.retry(MigrationContext.RETRY_TIMEOUT_MS, step::isDone)) {
+                throw new CliException(name + " is not retired; run 'ringmq cluster retire-ring " + name + "'");
+            }
+            return check
+                    || context.retry(MigrationContext.RETRY_TIMEOUT_MS, step::preview)
+                            .map(preview -> options.run(
+                                    session,
+                                    context,
+                                    preview,
+                                    "Retire " + name + ", after which its messages cannot be read again?",
+                                    step::round))
+                            .orElse(true);
+        });
+        Output output = session.output();
+        if (!done) {
+            return options.notYet(output);
+        }
+        if (!options.isDryRun() && !check) {
+            Map<String, String> values = connection.run(
+                    session,
+                    context -> context.retry(
+                            MigrationContext.RETRY_TIMEOUT_MS,
+                            () -> HostedRings.read(context).without(name)));
+            output.done(
+                    "Retired " + name + ". No restart is needed.",
+                    new Fields().with("done", true).with("rings", values));
+            if (!values.isEmpty()) {
+                output.note(
+                        "To free its memory and disk space, drop it from the setting rings with the next rolling restart, and then delete its directory in dataDir.");
+                setting.apply(output, values);
+            }
+        }
+        return 0;
+    }
+}

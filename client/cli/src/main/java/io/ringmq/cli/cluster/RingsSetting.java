@@ -1,0 +1,40 @@
+package io.ringmq.cli.cluster;
+
+import io.ringmq.cli.terminal.Output;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Shows the nodes' new setting {@code rings}, and writes it to their folders if the operator names them. A mixin. */
+final class RingsSetting {
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "the folder that init wrote, whose settings files are to be updated")
+    private @Nullable Path dir;
+
+    /** Fails if the folder is not that of a cluster. */
+    void check() throws IOException {
+        if (dir != null) {
+            var unused = new ClusterFolder(dir.normalize()).nodes();
+        }
+    }
+
+    /** Shows and writes the values, which are given by node id. */
+    void apply(Output output, Map<String, String> values) throws IOException {
+        Map<String, List<String>> nodes = new LinkedHashMap<>();
+        values.forEach((node, value) ->
+                nodes.computeIfAbsent(value, any -> new ArrayList<>()).add(node));
+        nodes.forEach((value, ids) -> output.note("Set on " + String.join(", ", ids) + ": rings=" + value));
+        if (dir != null) {
+            for (Path file : new ClusterFolder(dir.normalize()).setRings(values)) {
+                output.note("Wrote " + file + "; copy it to its node.");
+            }
+        }
+    }
+}

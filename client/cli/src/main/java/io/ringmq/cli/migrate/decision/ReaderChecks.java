@@ -1,0 +1,74 @@
+package io.ringmq.cli.migrate.decision;
+
+import io.ringmq.cli.terminal.TerminalText;
+import io.ringmq.remoting.body.MessageQueue;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks whether the groups that read a topic are ready for its writes to move. */
+public record ReaderChecks(MigrationInventory inventory, String topic) {
+    /** The largest backlog with which an ordered topic is closed. Its producers fail until the backlog has drained. */
+    static final long MAX_BACKLOG = 10_000;
+
+    /** Describes a running group that does not say whether it consumes in order, or returns null. */
+    public @Nullable String unknownOrder() {
+        if (inventory.choices().force() || inventory.choices().unordered().contains(topic)) {
+            return null;
+        }
+        return inventory.subscribers(topic).stream()
+                .filter(group -> group.orderly().isEmpty())
+                .map(group -> "group " + group.name()
+                        + " does not report whether it consumes in order; give --ordered or --unordered")
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Describes a consumer that does not yet read from a target, or returns null. A broadcasting client starts a new
+     * queue at its end, so it must have the queues before the first message arrives.
+     */
+    public @Nullable String absentConsumer(Collection<String> targets, TopicObservation observation) {
+        for (RunningGroup group :
+                inventory.choices().force() ? List.<RunningGroup>of() : inventory.subscribers(topic)) {
+            for (String target : targets) {
+                Set<String> arrived =
+                        observation.members().getOrDefault(target, Map.of()).getOrDefault(group.name(), Set.of());
+                for (String client : group.clients().keySet()) {
+                    if (!arrived.contains(client) || !readsIfBroadcasting(group, client, target)) {
+                        return "client " + client + " of group " + group.name() + " does not read from " + target
+                                + " yet";
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean readsIfBroadcasting(RunningGroup group, String client, String broker) {
+        Map<String, Map<MessageQueue, Long>> queues = group.broadcast();
+        return queues == null || queues.getOrDefault(client, Map.of()).containsKey(new MessageQueue(topic, broker, 0));
+    }
+
+    /** Describes a backlog that would not drain quickly, or returns null. */
+    public @Nullable String slowConsumer(Stream<Leftover> unread, TopicObservation observation) {
+        return unread.filter(leftover -> leftover.count() > MAX_BACKLOG || !isRunning(leftover, observation))
+                .map(leftover -> backlog(leftover, observation))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean isRunning(Leftover leftover, TopicObservation observation) {
+        return inventory.running().containsKey(leftover.group())
+                || observation.advancing().contains(leftover.group());
+    }
+
+    public String backlog(Leftover leftover, TopicObservation observation) {
+        return "group " + leftover.group() + " has " + TerminalText.count(leftover.count(), "message") + " left on "
+                + leftover.broker()
+                + (isRunning(leftover, observation) ? "" : " and does not run; start it, or give --abandon");
+    }
+}

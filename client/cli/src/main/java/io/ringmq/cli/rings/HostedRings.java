@@ -1,0 +1,123 @@
+package io.ringmq.cli.rings;
+
+import io.ringmq.cli.migrate.step.BrokerNodes;
+import io.ringmq.cli.migrate.step.BrokerTopology;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.migrate.step.ServerClient;
+import io.ringmq.cli.migrate.step.UnavailableException;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.settings.SettingValues;
+import io.ringmq.server.inspect.QueryResults.Configuration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The setting {@code rings} of the nodes that respond. Only this setting decides which rings a node hosts. */
+public final class HostedRings {
+    /** The distance between the ports of two rings, which leaves room for their VIP ports. */
+    private static final int PORT_STEP = 10;
+
+    private final Map<String, Host> nodes = new TreeMap<>();
+
+    /** A node, with the ports of its rings by name. */
+    private record Host(ServerClient server, Map<String, Integer> ports) {}
+
+    private HostedRings() {}
+
+    public static HostedRings read(MigrationContext context) {
+        return read(BrokerTopology.ofRings(context, List.of()));
+    }
+
+    static HostedRings read(BrokerTopology rings) {
+        HostedRings hosts = new HostedRings();
+        for (BrokerNodes ring : rings.all()) {
+            hosts.add(ring.master());
+            ring.slaves().forEach(hosts::addIfReachable);
+        }
+        return hosts;
+    }
+
+    /** Adds a node and returns true, unless it is down. The commands name the nodes that they have read. */
+    private boolean addIfReachable(ServerClient server) {
+        try {
+            add(server);
+            return true;
+        } catch (UnavailableException e) {
+            return false;
+        }
+    }
+
+    private void add(ServerClient server) {
+        Configuration node = BrokerNodes.configuration(server);
+        Map<String, Integer> ports = new LinkedHashMap<>();
+        node.settings().stream()
+                .filter(setting -> setting.key().equals("rings"))
+                .flatMap(setting -> SettingValues.list(setting.value()).stream())
+                .forEach(ring -> ports.put(
+                        ring.substring(0, ring.lastIndexOf(':')),
+                        Integer.valueOf(ring.substring(ring.lastIndexOf(':') + 1))));
+        nodes.putIfAbsent(node.node(), new Host(server, ports));
+    }
+
+    /** Returns whether some node hosts a ring of this name that is retired. */
+    boolean isRetired(String ring) {
+        return nodes.values().stream().anyMatch(node -> node.ports.containsKey(ring) && isRetired(node, ring));
+    }
+
+    private static boolean isRetired(Host node, String ring) {
+        ServerClient other = node.server;
+        String address = other.address().substring(0, other.address().lastIndexOf(':') + 1) + node.ports.get(ring);
+        ServerClient replica =
+                new ServerClient("ring " + ring, address, other.transport(), other.credentialsOption(), 1);
+        try {
+            return RingStage.of(new BrokerNodes(ring, "", true, replica, List.of()).settings()) == RingStage.RETIRED;
+        } catch (UnavailableException e) {
+            // A ring that is being founded knows no users yet. Another replica of a retired ring may respond.
+            return false;
+        }
+    }
+
+    /**
+     * Returns the new value for each node that lacks a ring, by node id.
+     *
+     * @param port the ring's port; null for a port above those of the node's other rings
+     */
+    public Map<String, String> with(String ring, @Nullable Integer port) {
+        Map<String, String> values = new TreeMap<>();
+        nodes.forEach((id, node) -> {
+            if (!node.ports.containsKey(ring)) {
+                if (node.ports.containsValue(port)) {
+                    throw new CliException(
+                            "node " + id + " uses port " + port + " for another ring; choose another --port");
+                }
+                Map<String, Integer> ports = new LinkedHashMap<>(node.ports);
+                ports.put(ring, port != null ? port : Collections.max(ports.values()) + PORT_STEP);
+                values.put(id, text(ports));
+            }
+        });
+        return values;
+    }
+
+    /** Returns the new value for each node that has a ring, by node id. */
+    public Map<String, String> without(String ring) {
+        Map<String, String> values = new TreeMap<>();
+        nodes.forEach((id, node) -> {
+            Map<String, Integer> ports = new LinkedHashMap<>(node.ports);
+            if (ports.remove(ring) != null) {
+                values.put(id, text(ports));
+            }
+        });
+        return values;
+    }
+
+    private static String text(Map<String, Integer> ports) {
+        return ports.entrySet().stream()
+                .map(ring -> ring.getKey() + ":" + ring.getValue())
+                .collect(Collectors.joining(","));
+    }
+}

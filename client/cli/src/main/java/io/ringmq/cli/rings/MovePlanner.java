@@ -1,0 +1,315 @@
+package io.ringmq.cli.rings;
+
+import io.ringmq.cli.migrate.decision.BrokerMetadata;
+import io.ringmq.cli.migrate.decision.Leftover;
+import io.ringmq.cli.migrate.decision.MigrationInventory;
+import io.ringmq.cli.migrate.decision.Preparation;
+import io.ringmq.cli.migrate.decision.ReaderChecks;
+import io.ringmq.cli.migrate.decision.SwitchAction;
+import io.ringmq.cli.migrate.decision.SwitchAction.Change;
+import io.ringmq.cli.migrate.decision.SwitchAction.Done;
+import io.ringmq.cli.migrate.decision.SwitchAction.Refuse;
+import io.ringmq.cli.migrate.decision.SwitchAction.Wait;
+import io.ringmq.cli.migrate.decision.TopicObservation;
+import io.ringmq.cli.migrate.decision.TopicPlacement;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the next action for moving the writes of one topic to a set of rings, from any state that an interrupted run
+ * may have left.
+ *
+ * <p>Any change of the writable queues maps keys to other queues. An ordered topic is therefore paused on all its
+ * rings, then gets its new route, and resumes when every producer has that route and the backlog is consumed. The route
+ * changes only while all rings are paused, so a topic that is paused on only some of them can always resume.
+ */
+final class MovePlanner {
+    /** The attribute that lists the rings that had the topic when it was paused, separated by spaces. */
+    static final String PAUSED_RINGS = "paused.rings";
+
+    private final MigrationInventory inventory;
+    private final TopicPlacement topic;
+    private final ReaderChecks readers;
+    private final Set<String> targets;
+    private final Set<String> origins;
+    private final Set<String> writers;
+
+    /** The rings that are to be writable. A topic that takes no sends anywhere stays so. */
+    private final Set<String> desired;
+
+    /** Creates a planner for a topic that is to exist on the targets, and to take sends only there. */
+    MovePlanner(MigrationInventory inventory, String name, Set<String> targets) {
+        this.inventory = inventory;
+        this.targets = new TreeSet<>(targets);
+        topic = placement(inventory, name);
+        readers = new ReaderChecks(inventory, name);
+        origins = origins(topic);
+        writers = topic.ringWriters();
+        desired = origins.isEmpty() ? Set.of() : this.targets;
+    }
+
+    /** Returns a topic's settings by ring. Each ring is on both sides of the move. */
+    static TopicPlacement placement(MigrationInventory inventory, String name) {
+        SortedMap<String, TopicConfig> rings = inventory.placement(name).old();
+        return new TopicPlacement(name, rings, rings);
+    }
+
+    /** Returns the rings whose queues have received the topic's latest messages. */
+    static Set<String> origins(TopicPlacement topic) {
+        return isPausedEverywhere(topic) ? names(topic, TopicConfig.PAUSED_SENDS) : topic.ringWriters();
+    }
+
+    private static boolean isPausedEverywhere(TopicPlacement topic) {
+        return topic.rings().values().stream().allMatch(MovePlanner::isPaused);
+    }
+
+    static boolean isPaused(TopicConfig config) {
+        return config.attributes().containsKey(TopicConfig.PAUSED_SENDS);
+    }
+
+    static boolean isCompacted(TopicConfig config) {
+        return TopicConfig.requestsCompaction(config.attributes());
+    }
+
+    private static Set<String> names(TopicPlacement topic, String attribute) {
+        return topic.rings().values().stream()
+                .flatMap(config -> Stream.of(
+                        config.attributes().getOrDefault(attribute, "").split(" ")))
+                .filter(ring -> !ring.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Set<String> origins() {
+        return origins;
+    }
+
+    /** Returns whether some ring refuses the topic's sends. */
+    boolean isPaused() {
+        return topic.rings().values().stream().anyMatch(MovePlanner::isPaused);
+    }
+
+    /** Returns why the order of the topic's keys must be kept, or null if nothing indicates that. */
+    @Nullable
+    String reasonOrdered() {
+        return isPaused() ? "an earlier run" : inventory.reasonOrdered(topic);
+    }
+
+    /** Returns whether the topic is paused, and every nameserver has its new route. */
+    boolean isRerouted(Map<String, Set<String>> routes) {
+        return isPausedEverywhere(topic) && writers.equals(desired) && routeProblem(routes) == null;
+    }
+
+    /** Returns the move as the operator sees it before it begins, or empty if there is nothing to do. */
+    Optional<MovePreview> preview() {
+        if (!isPaused() && desired.equals(origins) && topic.rings().keySet().containsAll(targets)) {
+            return Optional.empty();
+        }
+        String reason = reasonOrdered();
+        String ordered = reason != null ? "yes, by " + reason : unknownOrder() != null ? "unknown" : "no";
+        return Optional.of(new MovePreview(topic.name(), queues(origins), queues(desired), ordered, isPaused()));
+    }
+
+    private SortedMap<String, Integer> queues(Set<String> rings) {
+        SortedMap<String, Integer> queues = new TreeMap<>();
+        rings.forEach(ring ->
+                queues.put(ring, topic.rings().getOrDefault(ring, model()).writeQueueNums()));
+        return queues;
+    }
+
+    /** Returns the settings that a further ring gets. */
+    private TopicConfig model() {
+        return Stream.concat(origins.stream(), topic.rings().keySet().stream())
+                .map(ring -> topic.rings().get(ring))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns whether a ring has the topic, and is to take its sends but has not got its latest ones. */
+    boolean opens(String ring) {
+        return topic.rings().containsKey(ring) && desired.contains(ring) && !origins.contains(ring);
+    }
+
+    /** Returns the offsets that a ring needs before it opens, so that no group starts after its first messages. */
+    List<UpdateConsumerOffsetHeader> missingOffsets(BrokerMetadata ring) {
+        List<UpdateConsumerOffsetHeader> offsets = new ArrayList<>();
+        TopicConfig config = topic.rings().get(ring.name());
+        if (config != null && opens(ring.name())) {
+            Preparation.addOffsets(inventory, ring, config, offsets);
+        }
+        return offsets;
+    }
+
+    /** Returns why waiting cannot make the move possible, or null. */
+    @Nullable
+    String refusal() {
+        if (isPaused() || preview().isEmpty()) {
+            return null;
+        }
+        if (topic.rings().values().stream().anyMatch(MovePlanner::isCompacted)) {
+            return "it is a table or a compacted topic, whose keys cannot move to other queues";
+        }
+        for (BrokerMetadata ring : inventory.old()) {
+            TopicConfig config = topic.rings().get(ring.name());
+            if (config != null && config.writeQueueNums() == 0 && desired.contains(ring.name())) {
+                return "it has no write queues in " + ring.name() + "; add some with 'ringmq topic change'";
+            }
+            boolean pauses = reasonOrdered() != null && (config != null || targets.contains(ring.name()));
+            if (pauses && !ring.settings().containsKey(RingStage.KEY)) {
+                return "it is ordered, and " + needsLevel(ring.name());
+            }
+        }
+        return null;
+    }
+
+    static String needsLevel(String ring) {
+        return ring + " needs feature level 4; upgrade its nodes, and run 'ringmq admin finalize'";
+    }
+
+    SwitchAction next(TopicObservation observation) {
+        Set<String> absent = names(topic, PAUSED_RINGS);
+        inventory.old().forEach(ring -> absent.remove(ring.name()));
+        if (isPaused() && !absent.isEmpty()) {
+            return new Wait("the nameservers do not list " + String.join(", ", absent));
+        }
+        if (isPaused() && !isPausedEverywhere(topic)) {
+            return resume();
+        }
+        if (!topic.rings().keySet().containsAll(targets)) {
+            return create();
+        }
+        if (isPaused()) {
+            return whilePaused(observation);
+        }
+        String problem = routeProblem(observation.routes());
+        if (problem != null) {
+            return new Wait(problem);
+        }
+        if (writers.equals(desired)) {
+            return new Done();
+        }
+        if (observation.fixedRoute()) {
+            return new Refuse(
+                    "the nameservers have a fixed list of its queues; remove it with 'mqadmin updateOrderConf'");
+        }
+        return reasonOrdered() != null ? pause(observation) : moveUnordered(observation);
+    }
+
+    /** Creates the topic read-only, so that consumers find it before producers do. */
+    private Change create() {
+        TopicConfig model = model();
+        Map<String, TopicConfig> created = new TreeMap<>();
+        targets.stream()
+                .filter(ring -> !topic.rings().containsKey(ring))
+                .forEach(ring -> created.put(
+                        ring, edited(model, false, attributes -> attributes.remove(TopicConfig.LATE_SENDS))));
+        return new Change(created, Map.of());
+    }
+
+    /** Opens the targets before it closes the other rings, which still accept late sends. No send fails. */
+    private SwitchAction moveUnordered(TopicObservation observation) {
+        String reason =
+                Optional.ofNullable(unknownOrder()).orElseGet(() -> readers.absentConsumer(desired, observation));
+        if (reason != null) {
+            return new Wait(reason);
+        }
+        if (!writers.containsAll(desired)) {
+            return change((ring, config) -> desired.contains(ring)
+                    ? edited(config, true, attributes -> attributes.remove(TopicConfig.LATE_SENDS))
+                    : config);
+        }
+        return change((ring, config) -> writers.contains(ring) && !desired.contains(ring)
+                ? edited(config, false, attributes -> attributes.put(TopicConfig.LATE_SENDS, "true"))
+                : config);
+    }
+
+    private @Nullable String unknownOrder() {
+        if (inventory.choices().unordered().contains(topic.name())) {
+            return null;
+        }
+        return inventory.readers(topic.name()).stream()
+                .filter(group -> !inventory.running().containsKey(group))
+                .map(group -> "group " + group + " does not run, and may consume in order; start it, or give"
+                        + " --ordered, --unordered or --abandon")
+                .findFirst()
+                .orElseGet(readers::unknownOrder);
+    }
+
+    private SwitchAction pause(TopicObservation observation) {
+        String reason = Optional.ofNullable(readers.absentConsumer(desired, observation))
+                .orElseGet(() -> readers.slowConsumer(observation.unread().stream(), observation));
+        if (reason != null) {
+            return new Wait(reason);
+        }
+        return change((ring, config) -> edited(config, Permissions.isWritable(config.perm()), attributes -> {
+            attributes.put(TopicConfig.PAUSED_SENDS, String.join(" ", writers));
+            attributes.put(PAUSED_RINGS, String.join(" ", topic.rings().keySet()));
+        }));
+    }
+
+    private SwitchAction whilePaused(TopicObservation observation) {
+        if (!writers.equals(desired)) {
+            return change((ring, config) ->
+                    edited(config, desired.contains(ring), attributes -> attributes.remove(TopicConfig.LATE_SENDS)));
+        }
+        String problem = routeProblem(observation.routes());
+        if (problem != null || !observation.settled()) {
+            return new Wait(Objects.requireNonNullElse(problem, "paused until producers have the new route"));
+        }
+        // If the previous rings reopen, every key keeps its queue.
+        if (desired.equals(origins) || observation.unread().isEmpty()) {
+            return resume();
+        }
+        Leftover left = observation.unread().get(0);
+        return new Wait(
+                left.kind() == Leftover.Kind.TRANSACTIONS
+                        ? "it has open transactions in " + left.broker()
+                        : readers.backlog(left, observation));
+    }
+
+    private Change resume() {
+        return change((ring, config) -> edited(
+                config,
+                Permissions.isWritable(config.perm()),
+                attributes -> attributes.keySet().removeAll(List.of(TopicConfig.PAUSED_SENDS, PAUSED_RINGS))));
+    }
+
+    private @Nullable String routeProblem(Map<String, Set<String>> routes) {
+        return routes.entrySet().stream()
+                .filter(route -> !route.getValue().equals(writers))
+                .map(route -> "nameserver " + route.getKey() + " sends producers to " + route.getValue()
+                        + " instead of " + writers)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Change change(BiFunction<String, TopicConfig, TopicConfig> edit) {
+        Map<String, TopicConfig> changes = new TreeMap<>(topic.rings());
+        changes.replaceAll(edit);
+        changes.entrySet().removeAll(topic.rings().entrySet());
+        return new Change(changes, Map.of());
+    }
+
+    private static TopicConfig edited(TopicConfig config, boolean writable, Consumer<Map<String, String>> edit) {
+        Map<String, String> attributes = new TreeMap<>(config.attributes());
+        edit.accept(attributes);
+        int perm = writable ? config.perm() | Permissions.WRITE : config.perm() & ~Permissions.WRITE;
+        return TopicPlacement.copyWith(config, perm, attributes);
+    }
+}

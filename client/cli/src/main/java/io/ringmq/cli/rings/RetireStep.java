@@ -1,0 +1,213 @@
+package io.ringmq.cli.rings;
+
+import io.ringmq.cli.migrate.decision.BrokerMetadata;
+import io.ringmq.cli.migrate.decision.MigrationInventory;
+import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.decision.TopicPlacement;
+import io.ringmq.cli.migrate.step.BrokerNodes;
+import io.ringmq.cli.migrate.step.BrokerTopology;
+import io.ringmq.cli.migrate.step.ClusterSnapshot;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.migrate.step.ServerClient;
+import io.ringmq.cli.migrate.step.UnavailableException;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.cluster.TopicRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retires a ring: moves the writes of its topics away, waits until its messages are consumed, closes it, checks again
+ * and takes it out of the nameservers. An instance serves one run.
+ */
+public final class RetireStep {
+    /** The time between the two last scans. It is longer than a ring reuses the rows of its groups. */
+    private static final long RESCAN_MS = 2_500;
+
+    private static final long DEAD_LETTERS_MS = 5_000;
+
+    private final MigrationContext context;
+    private final MoveLimits limits;
+    private final MoveFence fence = new MoveFence();
+    private final TopicMover mover;
+    private final String name;
+    private final Set<String> to;
+    private @Nullable BrokerNodes lastSeen;
+    private long movedSinceMs = Long.MAX_VALUE;
+
+    /** The first scan that found the closed ring drained, and its time. */
+    private @Nullable RingBacklog drained;
+
+    private long drainedMs;
+
+    /**
+     * Creates a run.
+     *
+     * @param to the rings for the topics that take sends only on this one; empty for all others
+     */
+    public RetireStep(
+            MigrationContext context, OperatorChoices choices, MoveLimits limits, String name, Set<String> to) {
+        this.context = context;
+        this.limits = limits;
+        this.name = name;
+        this.to = to;
+        mover = new TopicMover(context, choices, limits, fence);
+    }
+
+    /** Returns whether the ring is retired and has left the nameservers. */
+    public boolean isDone() {
+        return rings() == null;
+    }
+
+    /** Describes the step without changing anything. Returns empty if the ring is retired. */
+    public Optional<StepPreview> preview() {
+        BrokerTopology rings = rings();
+        if (rings == null) {
+            return Optional.empty();
+        }
+        ClusterSnapshot snapshot = mover.snapshot(rings);
+        MigrationInventory inventory = snapshot.inventory();
+        Map<String, Set<String>> targets = targets(inventory);
+        List<String> refused = new ArrayList<>(refusals(inventory));
+        refused.addAll(TopicMover.refusals(inventory, targets));
+        return Optional.of(new StepPreview(
+                TopicMover.preview(inventory, targets),
+                RingBacklog.read(snapshot, ring(inventory)).reasons(),
+                refused));
+    }
+
+    public Round round() {
+        BrokerTopology rings = rings();
+        if (rings == null) {
+            return Round.DONE;
+        }
+        fence.acquire(rings);
+        ClusterSnapshot snapshot = mover.snapshot(rings);
+        MigrationInventory inventory = snapshot.inventory();
+        RingStage stage = RingStage.of(ring(inventory).settings());
+        if (stage == RingStage.RETIRED) {
+            return Round.waitingFor(List.of("the nameservers still list " + name));
+        }
+        Round moves = mover.round(snapshot, targets(inventory), others(inventory), refusals(inventory));
+        if (!moves.isDone()) {
+            movedSinceMs = Long.MAX_VALUE;
+            drained = null;
+            return moves;
+        }
+        movedSinceMs = Math.min(movedSinceMs, context.time().nowMs());
+        RingBacklog backlog = RingBacklog.read(snapshot, ring(inventory));
+        if (!backlog.reasons().isEmpty()) {
+            drained = null;
+            moveDeadLetters(rings, backlog.deadLetterGroups(), List.copyOf(RingContents.choose(to, others(inventory))));
+            return Round.waitingFor(backlog.reasons());
+        }
+        ServerClient leader = snapshot.brokers().byName(name).master();
+        return Round.waitingFor(List.of(stage == RingStage.OPEN ? close(leader) : retire(leader, backlog)));
+    }
+
+    /** Moves dead letters for a limited time, so that the command reports its progress and keeps to its deadline. */
+    private void moveDeadLetters(BrokerTopology rings, List<String> groups, List<String> targets) {
+        long deadlineMs = context.time().nowMs() + DEAD_LETTERS_MS;
+        for (String group : groups) {
+            BrokerNodes target = rings.byName(targets.get(Math.floorMod(group.hashCode(), targets.size())));
+            DeadLetterMover.move(
+                    group, rings.byName(name), target, () -> context.time().nowMs() < deadlineMs);
+        }
+    }
+
+    private String close(ServerClient leader) {
+        if (context.time().nowMs() - movedSinceMs < limits.settleMs()) {
+            return "producers may still send to " + name + " by their old routes";
+        }
+        drained = null;
+        leader.invoke(fence.guard(name, RingStage.CLOSED.request()));
+        return name + " is closed";
+    }
+
+    /** Retires the ring if two scans agree. One scan could miss a message that moves between two queues. */
+    private String retire(ServerClient leader, RingBacklog backlog) {
+        if (drained == null || drained.stored() != backlog.stored()) {
+            drained = backlog;
+            drainedMs = context.time().nowMs();
+        } else if (context.time().nowMs() - drainedMs >= RESCAN_MS) {
+            leader.invoke(fence.guard(name, RingStage.RETIRED.request()));
+            return "the nameservers still list " + name;
+        }
+        return "checking that " + name + " stays drained";
+    }
+
+    /** Finds the rings. Returns null if this one is retired and has left the nameservers. */
+    private @Nullable BrokerTopology rings() {
+        BrokerTopology rings = mover.rings(name);
+        if (rings.all().stream().anyMatch(ring -> ring.name().equals(name))) {
+            lastSeen = rings.byName(name);
+            return rings;
+        }
+        if (lastSeen != null) {
+            if (RingStage.of(lastSeen.settings()) != RingStage.RETIRED) {
+                throw new UnavailableException("the nameservers do not list " + name, null);
+            }
+        } else if (!HostedRings.read(rings).isRetired(name)) {
+            throw new CliException("the nameservers know no ring '" + name + "', only "
+                    + rings.all().stream().map(BrokerNodes::name).collect(Collectors.joining(", "))
+                    + "; unless it is retired already, correct the name or start its nodes");
+        }
+        return null;
+    }
+
+    private BrokerMetadata ring(MigrationInventory inventory) {
+        return inventory.old().stream()
+                .filter(ring -> ring.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Set<String> others(MigrationInventory inventory) {
+        Set<String> others = RingContents.openRings(inventory);
+        others.remove(name);
+        if (others.isEmpty()) {
+            throw new CliException(name + " is the only ring; add another one first with 'ringmq cluster add-ring'");
+        }
+        return others;
+    }
+
+    private List<String> refusals(MigrationInventory inventory) {
+        BrokerMetadata ring = ring(inventory);
+        if (!ring.settings().containsKey(RingStage.KEY)) {
+            return List.of(MovePlanner.needsLevel(name));
+        }
+        return ring.topics().values().stream()
+                .filter(topic -> ring.isUserTopic(topic.topicName()) && MovePlanner.isCompacted(topic))
+                .map(topic -> (TopicRules.isTable(topic) ? "table " : "compacted topic ") + topic.topicName()
+                        + ": its keys would be left; copy them to another ring, then run 'ringmq topic delete "
+                        + topic.topicName() + " --ring " + name + "'")
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the rings that are to have each topic of this ring. */
+    private Map<String, Set<String>> targets(MigrationInventory inventory) {
+        BrokerMetadata ring = ring(inventory);
+        Set<String> others = others(inventory);
+        Set<String> fallback = RingContents.choose(to, others);
+        Map<String, Set<String>> targets = new TreeMap<>();
+        ring.topics().forEach((topic, config) -> {
+            if (ring.isUserTopic(topic) && !MovePlanner.isCompacted(config)) {
+                TopicPlacement placement = MovePlanner.placement(inventory, topic);
+                Set<String> origins = MovePlanner.origins(placement);
+                Set<String> staying =
+                        new TreeSet<>(origins.isEmpty() ? placement.rings().keySet() : origins);
+                staying.retainAll(others);
+                targets.put(topic, staying.isEmpty() ? fallback : staying);
+            }
+        });
+        return targets;
+    }
+}
