@@ -49,6 +49,8 @@ Parameters:
   AlarmEmail: {Type: String}
   LogDays: {Type: Number}
   SnapshotsKept: {Type: Number}
+  Backup: {Type: String}
+  BackupSource: {Type: String}
   PackageUrl: {Type: String}
   PackageSha256: {Type: String}
   BastionSecurityGroup: {Type: String, Default: ''}
@@ -64,6 +66,8 @@ Conditions:
   IsSecured: !Equals [!Ref Security, secured]
   MakesKey: !Equals [!Ref AdminKeySecret, '']
   Joins: !Not [!Equals [!Ref JoinNameServers, '']]
+  HasBackup: !Equals [!Ref Backup, 'true']
+  HasBackupSource: !Not [!Equals [!Ref BackupSource, '']]
   HasGrpc: !Equals [!Ref Grpc, 'true']
   HasGrpcAndBastion: !And [!Condition HasGrpc, !Condition HasBastion]
   HasBalancer: !Not [!Equals [!Ref LoadBalancer, none]]
@@ -177,6 +181,34 @@ Resources:
     Properties:
       Description: The key with which ringmq admin signs its requests
       GenerateSecretString: {PasswordLength: 64, ExcludePunctuation: true}
+  Backups:
+    Type: AWS::S3::Bucket
+    Condition: HasBackup
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      BucketEncryption:
+        ServerSideEncryptionConfiguration: [{ServerSideEncryptionByDefault: {SSEAlgorithm: AES256}}]
+      PublicAccessBlockConfiguration: {BlockPublicAcls: true, BlockPublicPolicy: true, IgnorePublicAcls: true, RestrictPublicBuckets: true}
+      # The nodes cannot delete versions, so what a node has deleted or overwritten stays for two more days.
+      VersioningConfiguration: {Status: Enabled}
+      LifecycleConfiguration:
+        Rules: [{Status: Enabled, NoncurrentVersionExpiration: {NoncurrentDays: 2}, ExpiredObjectDeleteMarker: true}]
+  BackupsOverTls:
+    Type: AWS::S3::BucketPolicy
+    Condition: HasBackup
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      Bucket: !Ref Backups
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+          - Effect: Deny
+            Principal: '*'
+            Action: s3:*
+            Resource: [!Sub 'arn:${AWS::Partition}:s3:::${Backups}', !Sub 'arn:${AWS::Partition}:s3:::${Backups}/*']
+            Condition: {Bool: {'aws:SecureTransport': 'false'}}
   LogGroup:
     Type: AWS::Logs::LogGroup
     DeletionPolicy: Retain
@@ -211,6 +243,23 @@ Resources:
       Threshold: 0
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: breaching
+      AlarmActions: [!Ref Alarms]
+      OKActions: [!Ref Alarms]
+  BackupFails:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasBackup
+    DependsOn: Founded
+    Properties:
+      AlarmDescription: !Sub The backup of ${ClusterName} fails; see docs/how-to/backup.md, When uploads fail
+      Namespace: RingMQ
+      MetricName: BackupFails
+      Dimensions: [{Name: Stack, Value: !Ref 'AWS::StackName'}]
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 10
+      Threshold: 0
+      ComparisonOperator: GreaterThanThreshold
+      TreatMissingData: notBreaching
       AlarmActions: [!Ref Alarms]
       OKActions: [!Ref Alarms]
 
@@ -265,6 +314,18 @@ Resources:
                 - Effect: Allow
                   Action: secretsmanager:GetSecretValue
                   Resource: [!Ref CertificateSecretA, !Ref CertificateSecretB, !Ref CertificateSecretC, !Ref SuperUserSecret]
+                - !Ref AWS::NoValue
+              - !If
+                - HasBackup
+                - Effect: Allow
+                  Action: [s3:ListBucket, s3:GetObject, s3:PutObject, s3:DeleteObject]
+                  Resource: [!Sub 'arn:${AWS::Partition}:s3:::${Backups}', !Sub 'arn:${AWS::Partition}:s3:::${Backups}/*']
+                - !Ref AWS::NoValue
+              - !If
+                - HasBackupSource
+                - Effect: Allow
+                  Action: [s3:ListBucket, s3:GetObject]
+                  Resource: [!Sub 'arn:${AWS::Partition}:s3:::${BackupSource}', !Sub 'arn:${AWS::Partition}:s3:::${BackupSource}/*']
                 - !Ref AWS::NoValue
               - Effect: Allow
                 Action: [logs:CreateLogStream, logs:DescribeLogStreams, logs:PutLogEvents]
@@ -348,6 +409,7 @@ Resources:
         VolumeInitializationRate: !Ref VolumeInitializationRate
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        BackupBucket: !If [HasBackup, !Ref Backups, '']
         VpcId: !Ref VpcId
         ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
@@ -394,6 +456,7 @@ Resources:
         VolumeInitializationRate: !Ref VolumeInitializationRate
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        BackupBucket: !If [HasBackup, !Ref Backups, '']
         VpcId: !Ref VpcId
         ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
@@ -439,6 +502,7 @@ Resources:
         VolumeInitializationRate: !Ref VolumeInitializationRate
         VolumeKey: !Ref VolumeKey
         Settings: !Ref Settings
+        BackupBucket: !If [HasBackup, !Ref Backups, '']
         VpcId: !Ref VpcId
         ZoneNetworks: !Ref ZoneNetworks
         PackageUrl: !Ref PackageUrl
@@ -465,6 +529,7 @@ Outputs:
   AlarmTopic: {Value: !Ref Alarms, Description: The SNS topic for alarms}
   SecurityGroup: {Value: !GetAtt SecurityGroup.GroupId, Description: The nodes' security group}
   ClusterStack: {Value: !Ref 'AWS::StackName', Description: The name of this stack in tags and metrics}
+  BackupUrl: {Condition: HasBackup, Value: !Sub 's3://${Backups}?region=${AWS::Region}', Description: The bucket with the backups}
   AdminKeySecret: {Value: !If [MakesKey, !Ref AdminKey, !Ref AdminKeySecret], Description: The secret with the admin key}
   Nodes:
     Value: !Sub ${NamePrefix}n0=${AddressA},${NamePrefix}n1=${AddressB},${NamePrefix}n2=${AddressC}

@@ -16,7 +16,7 @@ Metadata:
         Parameters: [VolumeGenerationA, VolumeGenerationB, VolumeGenerationC, VolumeSnapshotA, VolumeSnapshotB, VolumeSnapshotC,
           VolumeIdA, VolumeIdB, VolumeIdC, RestoreFrom, VolumeInitializationRate, MovedFrom, MovedNode, SpareZone]
       - Label: {default: Operation}
-        Parameters: [AlarmEmail, LogDays, SnapshotsKept]
+        Parameters: [AlarmEmail, LogDays, SnapshotsKept, Backup, BackupSource]
       - Label: {default: Release}
         Parameters: [PackageUrl, PackageSha256, ImageId, BastionImageId]
 
@@ -106,6 +106,17 @@ Parameters:
     MinValue: 1
     MaxValue: 1000
     Description: How many daily snapshots of each volume are kept.
+  Backup:
+    Type: String
+    Default: 'false'
+    AllowedValues: ['true', 'false']
+    Description: Whether the rings are backed up continuously, to an encrypted bucket that stays when the stack is deleted.
+  BackupSource:
+    Type: String
+    Default: ''
+    AllowedPattern: ^$|^[a-z0-9][a-z0-9.-]+$
+    ConstraintDescription: is the name of a bucket
+    Description: Another bucket with backups, which the nodes may read for a restore. Empty for none.
   PackageUrl:
     Type: String
     AllowedPattern: ^s3://[a-z0-9.-]+/[^'\s]+\.tar\.gz$
@@ -293,6 +304,7 @@ Rules:
 
 Conditions:
   IsSecured: !Equals [!Ref Security, secured]
+  HasBackup: !Equals [!Ref Backup, 'true']
   HasGrpc: !Equals [!Ref Grpc, 'true']
   HasBalancer: !Not [!Equals [!Ref LoadBalancer, none]]
   MovedA: !Equals [!Ref MovedNode, A]
@@ -377,6 +389,8 @@ Resources:
         AlarmEmail: !Ref AlarmEmail
         LogDays: !Ref LogDays
         SnapshotsKept: !Ref SnapshotsKept
+        Backup: !Ref Backup
+        BackupSource: !Ref BackupSource
         PackageUrl: !Ref PackageUrl
         PackageSha256: !Ref PackageSha256
 
@@ -431,6 +445,10 @@ Outputs:
   Volumes:
     Value: !GetAtt Cluster.Outputs.Volumes
     Description: The nodes' volumes
+  BackupUrl:
+    Condition: HasBackup
+    Value: !GetAtt Cluster.Outputs.BackupUrl
+    Description: The bucket with the backups, as ringmq backup takes it in --from
   AdminKeySecret:
     Value: !GetAtt Cluster.Outputs.AdminKeySecret
     Description: The secret with the admin key

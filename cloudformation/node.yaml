@@ -98,6 +98,9 @@ Parameters:
   Settings:
     Type: String
     Description: Further lines of broker.properties, separated by commas
+  BackupBucket:
+    Type: String
+    Description: The bucket for backups; empty for none
   VpcId:
     Type: AWS::EC2::VPC::Id
     Description: The VPC whose subnets determine the zones of consumers
@@ -228,6 +231,7 @@ Resources:
               RING_ADDRESS='${RingAddress}'
               JOINS=${Joins}
               SETTINGS='${Settings}'
+              BACKUP_BUCKET='${BackupBucket}'
               ADMIN_KEY='${AdminKey}'
               CERTIFICATE='${Certificate}'
               SUPER_USER='${SuperUser}'

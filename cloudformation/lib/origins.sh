@@ -24,7 +24,7 @@ follow_other_stack() {
   for name in VpcId ClientCidr SubnetA SubnetB SubnetC AdminKeySecret; do
     inherit $name "${other_outputs[$name]:-${other[$name]:-}}"
   done
-  for name in ClusterName Security SuperUserSecret KeyPair VolumeKey Settings ZoneNetworks AlarmEmail; do
+  for name in ClusterName Security SuperUserSecret KeyPair VolumeKey Settings ZoneNetworks AlarmEmail Backup; do
     inherit $name "${other[$name]:-}"
   done
   inherit Grpc "${other[Grpc]:-false}"

@@ -4,7 +4,7 @@
 # The glibc version of Amazon Linux 2023, which is fixed for its lifetime.
 readonly NODE_GLIBC=2.34
 # The parameters that a package without aws/lib does not support, each with the value at which that is harmless.
-readonly BEYOND_EARLY_PACKAGES="Security=open Rings=1 LoadBalancer=none NamePrefix= JoinNameServers= RestoreFrom= MovedFrom= VolumeGenerationA=0 VolumeGenerationB=0 VolumeGenerationC=0 Grpc=false"
+readonly BEYOND_EARLY_PACKAGES="Security=open Rings=1 LoadBalancer=none NamePrefix= JoinNameServers= RestoreFrom= MovedFrom= VolumeGenerationA=0 VolumeGenerationB=0 VolumeGenerationC=0 Grpc=false Backup=false"
 
 processor_of() {
   [[ $1 =~ ^[a-z]+[0-9]+g[a-z]*\. ]] && echo aarch64 || echo x86_64

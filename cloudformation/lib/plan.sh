@@ -2,7 +2,7 @@
 # Prints the plan for --dry-run. A real update compares the launch templates that the stack has created; this predicts them.
 
 # The parameters that affect the launch of every instance.
-readonly OF_INSTANCES="InstanceType ImageId KeyPair Settings ZoneNetworks PackageUrl PackageSha256 Security SuperUserSecret Rings Grpc JoinNameServers MovedFrom"
+readonly OF_INSTANCES="InstanceType ImageId KeyPair Settings ZoneNetworks PackageUrl PackageSha256 Security SuperUserSecret Rings Grpc Backup JoinNameServers MovedFrom"
 
 changes_all_nodes() {
   local name

@@ -170,6 +170,11 @@ def renamed(**names):
     return lambda item: {names.get(key, key): value for key, value in item.items()} if isinstance(item, dict) else item
 
 
+def lifecycle_rule(rule):
+    rest = {name: value for name, value in rule.items() if name != "ExpiredObjectDeleteMarker"}
+    return rest | {"Expiration": {"ExpiredObjectDeleteMarker": rule.get("ExpiredObjectDeleteMarker", False)}}
+
+
 def permission(rule):
     """A rule of a security group as EC2 takes it."""
     if not isinstance(rule, dict):
@@ -241,6 +246,14 @@ RESOURCES = {
         "Policies": ("PutRolePolicy.each", each(policy)),
     }),
     "Logs::LogGroup": ("logs", "CreateLogGroup", {"RetentionInDays": "PutRetentionPolicy.retentionInDays"}),
+    "S3::Bucket": ("s3", "CreateBucket", {
+        "BucketEncryption": ("PutBucketEncryption.ServerSideEncryptionConfiguration.Rules.*.ApplyServerSideEncryptionByDefault",
+                             lambda encryption: encryption["ServerSideEncryptionConfiguration"][0]["ServerSideEncryptionByDefault"]),
+        "LifecycleConfiguration": ("PutBucketLifecycleConfiguration.LifecycleConfiguration.Rules", lambda rules: list(map(lifecycle_rule, rules["Rules"]))),
+        "PublicAccessBlockConfiguration": "PutPublicAccessBlock.PublicAccessBlockConfiguration",
+        "VersioningConfiguration": "PutBucketVersioning.VersioningConfiguration",
+    }),
+    "S3::BucketPolicy": ("s3", "PutBucketPolicy", {"PolicyDocument": ("PutBucketPolicy.Policy", as_json)}),
     "SNS::Subscription": ("sns", "Subscribe", {}),
     "SNS::Topic": ("sns", "CreateTopic", {"TopicName": "CreateTopic.Name"}),
     "SecretsManager::Secret": ("secretsmanager", "CreateSecret", {"GenerateSecretString": "GetRandomPassword"}),

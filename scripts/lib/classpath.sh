@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by the launchers, from the root of the repository, after toolchain.sh.
 
-readonly RINGMQ_PRODUCT_MODULES="namesrv broker raft/admin client/cli"
+readonly RINGMQ_PRODUCT_MODULES="namesrv broker raft/admin client/cli backup/cli"
 readonly RINGMQ_RUN_MODULES="$RINGMQ_PRODUCT_MODULES tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
 readonly RINGMQ_STAMP="target/built.stamp"
 readonly RINGMQ_PRODUCT_STAMP="target/product.stamp"
@@ -51,7 +51,7 @@ is_built() {
     [ -d "$module/target/lib" ] || return 1
   done
   local changed
-  changed=$(find pom.xml remoting server store raft broker namesrv client tests \( -name target -o -name node_modules \) -prune -o \
+  changed=$(find pom.xml remoting server store raft backup broker namesrv client tests \( -name target -o -name node_modules \) -prune -o \
     -newer "$2" \( -name pom.xml -o -path '*/src/main/*' \) -type f -print -quit)
   [ -z "$changed" ] || return 1
   changed=$(find broker/console/web/{src,build,package-lock.json} -newer "$2" -type f -print -quit)
@@ -159,6 +159,16 @@ run_command_line() {
   [ ! -t 2 ] || streams+=ERR_TERMINAL,
   cd "$RINGMQ_CALLER_DIR"
   exec java "${options[@]}" "-Dringmq.streams=$streams" -cp "$(command_line_path "$target")" io.ringmq.cli.main.RingmqMain "$@"
+}
+
+# run_backup_command ARGS...: replaces this shell with ringmq backup, in the user's working directory.
+run_backup_command() {
+  local root=$PWD options=(-Xmx"${RINGMQ_TOOL_HEAP:-256m}" -XX:+ExitOnOutOfMemoryError)
+  [[ "${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" =~ -XX:\+Use(Parallel|G1|Z|Shenandoah)GC ]] || options+=(-XX:+UseSerialGC)
+  [ ! -t 2 ] || options+=(-Dringmq.streams=ERR_TERMINAL)
+  cd "$RINGMQ_CALLER_DIR"
+  exec java "${options[@]}" "-Djava.library.path=$root/broker/target/native" -cp "$(command_line_path "$root/backup/cli/target")" \
+    io.ringmq.backupcli.BackupMain "$@"
 }
 
 # set_server_command MODULE MAIN_CLASS: sets the array server_command to the command that starts a server of a built module. The class path

@@ -12,7 +12,7 @@
 
 # The JDK modules that the programs and their libraries use (according to jdeps), plus elliptic curve certificates and the diagnostic tools:
 # jcmd, JMX and agents. One library has an event class that needs java.desktop, but it is never called.
-readonly RINGMQ_JAVA_MODULES=java.base,java.instrument,java.logging,java.management,java.naming,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.unsupported
+readonly RINGMQ_JAVA_MODULES=java.base,java.instrument,java.logging,java.management,java.naming,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.net,jdk.unsupported
 
 # The release that this checkout makes.
 project_version() {
@@ -35,6 +35,7 @@ add_distribution() {
   add_program "$root" dev broker io.ringmq.broker.main.DevMain "-XX:Flags=@HOME@/lib/broker.flags $RINGMQ_SERVER_OPTIONS"
   add_program "$root" cli client/cli io.ringmq.cli.main.RingmqMain "-XX:+UseSerialGC $RINGMQ_CLI_OPTIONS"
   add_program "$root" unsafe-recover broker io.ringmq.broker.main.UnsafeRecoverMain "$tool"
+  add_program "$root" backup backup/cli io.ringmq.backupcli.BackupMain "-XX:+UseSerialGC -Xmx256m $RINGMQ_SERVER_OPTIONS"
   cp scripts/lib/*.flags "$root/lib"
   add_notices "$root"
   add_native_library "$root"

@@ -8,7 +8,7 @@ readonly NOTES=$DATA/aws
 readonly GIVE_UP_SECONDS=${RINGMQ_GIVE_UP_SECONDS:-1800} RETRY_SECONDS=${RINGMQ_RETRY_SECONDS:-3} TRIES=7
 
 # The UserData of release 0.1.0 writes none of these.
-ZONE="" VPC="" ZONE_NETWORKS=""
+ZONE="" VPC="" ZONE_NETWORKS="" BACKUP_BUCKET=""
 CERTIFICATE="" SUPER_USER="" PREFIX="" RINGS=1 GRPC=false RING_ADDRESS="" JOINS=false VOLUME_SOURCE=new GENERATION=0 RESTORES=false MOVED_FROM=""
 # shellcheck source=/dev/null
 . "$SETTINGS_DIR/aws.env"
@@ -79,12 +79,17 @@ has_http_port() {
 
 # Prints the JSON of this node's /ready, or nothing if the node does not respond.
 readiness() {
+  probe ready
+}
+
+# probe PAGE
+probe() {
   local port
   port=$(setting httpPort)
   if speaks_tls; then
-    curl -s -m 15 --noproxy '*' --cacert "$(setting tlsTrusted)" --cert "$(setting tlsCertificate)" --key "$(setting tlsKey)" "https://$ADDRESS:$port/ready" || true
+    curl -s -m 15 --noproxy '*' --cacert "$(setting tlsTrusted)" --cert "$(setting tlsCertificate)" --key "$(setting tlsKey)" "https://$ADDRESS:$port/$1" || true
   else
-    curl -s -m 15 --noproxy '*' "http://$ADDRESS:$port/ready" || true
+    curl -s -m 15 --noproxy '*' "http://$ADDRESS:$port/$1" || true
   fi
 }
 

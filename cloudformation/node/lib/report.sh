@@ -17,6 +17,8 @@ report() {
   if days=$(certificate_days "$status"); then
     figures+=("MetricName=CertificateDaysLeft,Value=$days,Dimensions=[$of_stack]")
   fi
+  [ -z "$BACKUP_BUCKET" ] ||
+    figures+=("MetricName=BackupFails,Value=$(grep -cE 'the backup fails|backup: no restore point' <<<"$status" || true),Dimensions=[$of_stack]")
   with_retries aws cloudwatch put-metric-data --namespace RingMQ --metric-data "${figures[@]}"
 }
 
@@ -33,7 +35,7 @@ is_serving() {
   ready=$(readiness)
   [[ $ready != *'"ok":true'* ]] || return 0
   [[ $ready = *'"ring":'* ]] || return 1
-  first=$(ring_names | sed -n 1p)
+  first=$(rings_in_use | sed -n 1p)
   for ring in $(ring_names); do
     if [[ $ready = *"\"ring\":\"$ring\""* ]] && { [ "$ring" = "$first" ] || has_ring "$1" "$ring"; }; then
       return 1
@@ -43,8 +45,9 @@ is_serving() {
 
 # The rings of other stacks in the cluster have their own alarms.
 takes_messages() {
-  local ring
-  has_ring "$1" "$(ring_names | sed -n 1p)" || return 1
+  local ring first
+  first=$(rings_in_use | sed -n 1p)
+  [ -z "$first" ] || has_ring "$1" "$first" || return 1
   for ring in $(ring_names); do
     ! grep -qE "^raft-admin: $ring: .*(takes no messages|refuses every message)" <<<"$1" || return 1
   done

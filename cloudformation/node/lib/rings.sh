@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# Decides whether the data on the volume can be used, and brings the node into its rings. The notes on the volume:
+# Decides whether the data on the volume can be used, and waits until the node is in its rings. An empty broker rejoins by itself.
+# The notes on the volume:
 #   placement    volume, generation and address that the data belong to. If any differs, the data are a stale copy
-#   joining      the node began empty, and requests to be added to each ring in which it is no voter
+#   joining      the node began empty, and is not a voter of all rings yet
 #   restored     the cluster begins with these data, and the stack's super user is not set yet
 #   new-RING     the ring is new, and has not got the cluster's users yet
 
@@ -13,7 +14,7 @@ settle_data() {
   mkdir -p "$NOTES"
   if [ "$VOLUME_SOURCE" != new ] && [ "$(cat "$NOTES/placement" 2>/dev/null)" != "$placement" ]; then
     rm -f "$NOTES"/*
-    if [ "$RESTORES" = true ] && [ "$GENERATION" = 0 ] && ! is_led "$(ring_names | head -n 1)"; then
+    if [ "$RESTORES" = true ] && [ "$GENERATION" = 0 ] && ! is_any_led; then
       restore
     elif [ -n "$(stored_rings)" ]; then
       set_aside_stale_copy
@@ -38,19 +39,40 @@ stored_rings() {
   done
 }
 
+# A retired ring stays in the stack, but no nameserver knows it. The broker keeps this file.
+is_retired() {
+  [ -f "$DATA/broker/${1/@/_}/RETIRED" ]
+}
+
+rings_in_use() {
+  local ring
+  for ring in $(ring_names); do
+    is_retired "$ring" || echo "$ring"
+  done
+}
+
 # Marks rings as new: those of a joining stack, and those that a node with data did not have before.
 note_new_rings() {
   local ring
   [ "$(setting accessControl)" = enforcing ] || [ "$(setting accessControl)" = permissive ] || return 0
   [ "$JOINS" = true ] || [ ! -f "$NOTES/joining" ] || return 0
   for ring in $(ring_names); do
-    is_stored "$ring" || touch "$NOTES/new-$ring"
+    is_stored "$ring" || is_led "$ring" || touch "$NOTES/new-$ring"
   done
 }
 
 # status exits with 3 for a ring that lacks this node, so only its output is checked.
 is_led() {
   { admin status --ring "$1" 2>/dev/null || true; } | grep -E '^  [^ ]+ +[^ ]+ +leader ' >/dev/null
+}
+
+# The first ring may have been retired since the snapshot was taken.
+is_any_led() {
+  local ring
+  for ring in $(ring_names); do
+    ! is_led "$ring" || return 0
+  done
+  return 1
 }
 
 # Makes this node the only voter of each ring. The other two nodes detect that and join.
@@ -84,7 +106,7 @@ recover() {
 set_aside_stale_copy() {
   local ring aside=$DATA/set-aside deadline=$((SECONDS + GIVE_UP_SECONDS))
   for ring in $(stored_rings); do
-    until is_led "$ring"; do
+    until is_led "$ring" || { is_retired "$ring" && is_any_led; }; do
       [ $SECONDS -lt $deadline ] ||
         die "the volume $VOLUME is an older copy, and no other node leads $ring; it was left as it is. Start the other nodes, or restore a new stack from it as docs/how-to/aws-failures.md says"
       sleep "$RETRY_SECONDS"
@@ -137,6 +159,7 @@ log_kib() {
 reconcile_ring() {
   local ring=$1 ready
   lags=false
+  ! is_retired "$ring" || return 0
   ready=$(readiness)
   if [ -z "$ready" ] && has_http_port; then
     return 1
@@ -144,35 +167,35 @@ reconcile_ring() {
   case "$ready" in
     *"\"ring\":\"$ring\",\"code\":\"held_back\""*)
       touch "$NOTES/joining"
-      sync
-      if is_led "$ring" && admin remove "$SELF" --ring "$ring" --yes --timeout 60 >/dev/null; then
-        echo "$ring has removed this node's former replica"
-      fi
+      rm -f "$NOTES/new-$ring"
       return 1
       ;;
     *"\"ring\":\"$ring\",\"code\":\"no_voter\""*)
       if [ -f "$NOTES/joining" ] && is_led "$ring"; then
-        join_ring "$ring"
-      elif waits_for_other_founders "$ring"; then
         rm -f "$NOTES/new-$ring"
-        echo "$ring is founded when all nodes have it"
-        return 0
+        lags=true
+        replace_former_address "$ring"
       fi
       return 1
       ;;
     *"\"ring\":\"$ring\""*) return 1 ;;
-    *) is_healthy "$ring" && copy_users "$ring" ;;
+    *)
+      if [[ $(probe health) = *"\"ring\":\"$ring\",\"code\":\"not_founded\""* ]]; then
+        waits_for_other_founders "$ring" || return 1
+        rm -f "$NOTES/new-$ring"
+        echo "$ring is founded when all nodes have it"
+      else
+        is_healthy "$ring" && copy_users "$ring"
+      fi
+      ;;
   esac
 }
 
-join_ring() {
-  rm -f "$NOTES/new-$1"
+# A node that has moved to another zone is not in the settings of the others. With TLS they refuse its connections, so it cannot ask to rejoin.
+replace_former_address() {
   if [ -n "$MOVED_FROM" ] && [[ $MEMBERS != *"=$MOVED_FROM:"* ]]; then
     admin remove "$MOVED_FROM:${SELF#*:}" --ring "$1" --yes --timeout 60 >/dev/null || return 0
-  fi
-  lags=true
-  if admin add "$SELF" --ring "$1" --timeout $COPY_SECONDS >/dev/null; then
-    echo "$1 has added this node"
+    admin add "$SELF" --ring "$1" --timeout $COPY_SECONDS >/dev/null || true
   fi
 }
 

@@ -25,12 +25,14 @@ own_settings() {
     list+=${list:+;}${PREFIX}ring-$ring:$((FIRST_PORT + ring * PORTS_APART))
   done
   printf '%s\n' "clusterName=$CLUSTER" "nodeId=$NODE" "members=$MEMBERS" "rings=$list" "namesrvAddr=$NAMESERVERS" supervised=true httpPort=5557 \
-    bindAddress=0.0.0.0 "advertisedAddress=$ADDRESS" "dataDir=$DATA/broker" "adminKeyFile=$SETTINGS_DIR/admin.key" electionTimeoutMs=1000
+    bindAddress=0.0.0.0 "advertisedAddress=$ADDRESS" "dataDir=$DATA/broker" "rejoinVolume=$DATA" "adminKeyFile=$SETTINGS_DIR/admin.key" \
+    electionTimeoutMs=1000
   [ "$JOINS" = true ] || echo embeddedNamesrvPort=9876
   [ "$GRPC" != true ] || echo grpcPort=8081
   [ -z "$ZONE" ] || echo "zone=$ZONE"
   zone_networks | sed 's/^./zoneNetworks=&/'
   [ -z "$RING_ADDRESS" ] || echo "ringAddress=$RING_ADDRESS"
+  [ -z "$BACKUP_BUCKET" ] || echo "backupUrl=s3://$BACKUP_BUCKET?region=$REGION&credentials=instance"
   [ -z "$SUPER_USER" ] || printf '%s\n' accessControl=enforcing "superUserFile=$SETTINGS_DIR/super-user.yml"
   [ -z "$CERTIFICATE" ] ||
     printf '%s\n' tlsMode=enforcing "tlsCertificate=$SETTINGS_DIR/node.pem" "tlsKey=$SETTINGS_DIR/node.key" "tlsTrusted=$SETTINGS_DIR/authority.pem"

@@ -56,6 +56,21 @@ class DataAreSafe(Rule):
                     yield [], f"without {policy}: Snapshot the messages are gone with the volume"
 
 
+class BackupsAreSafe(Rule):
+    id = "E9011"
+    shortdesc = "Buckets are encrypted and private, and outlive their stack"
+    types = ["AWS::S3::Bucket"]
+
+    def problems(self, resource):
+        for policy in ("DeletionPolicy", "UpdateReplacePolicy"):
+            if resource.get(policy) != "Retain":
+                yield [], f"without {policy}: Retain the backups do not outlive the stack"
+        if "BucketEncryption" not in resource["Properties"]:
+            yield ["Properties"], "this bucket is not encrypted"
+        if list(resource["Properties"].get("PublicAccessBlockConfiguration", {}).values()) != [True] * 4:
+            yield ["Properties"], "this bucket can be made public"
+
+
 class NobodyIsLetInByDefault(Rule):
     id = "E9002"
     shortdesc = "No port is open to the world, and no parameter can open one"
@@ -116,7 +131,8 @@ def actions_of(service):
 
 def is_action(action):
     service, _colon, name = str(action).partition(":")
-    return name in actions_of(service)
+    # The right to list a bucket is not named after its operation, ListObjectsV2.
+    return name in actions_of(service) or action == "s3:ListBucket"
 
 
 class MetadataNeedAToken(Rule):

@@ -8,6 +8,9 @@ tests:
       - {series: 'ringmq_raft_elections_total{reason="transfer"}', values: '0+1x20'}
       - {series: 'ringmq_raft_follower_lag_seconds', values: '29x20'}
       - {series: 'ringmq_consumer_lag_seconds', values: '299x20'}
+      - {series: 'ringmq_backup_age_seconds', values: '899x20'}
+      - {series: 'ringmq_backup_restorable', values: '0x11 1x8'}
+      - {series: 'ringmq_backup_failing', values: '0x16 1x3'}
       - {series: 'ringmq_insecure', values: '0x20'}
       - {series: 'ringmq_access_denied_total', values: '0+9x20'}
       - {series: 'ringmq_certificate_expiry_timestamp_seconds', values: '1296000x20'}
@@ -28,6 +31,8 @@ tests:
       - {series: 'ringmq_raft_elections_total{reason="transfer"}', values: '0+1x20'}
       - {series: 'ringmq_raft_follower_lag_seconds', values: '31x20'}
       - {series: 'ringmq_consumer_lag_seconds', values: '301x20'}
+      - {series: 'ringmq_backup_age_seconds', values: '901x20'}
+      - {series: 'ringmq_backup_failing', values: '0x14 1x5'}
       - {series: 'ringmq_insecure', values: '1x20'}
       - {series: 'ringmq_access_denied_total', values: '0+11x20'}
       - {series: 'ringmq_certificate_expiry_timestamp_seconds', values: '1123200x20'}
@@ -46,6 +51,8 @@ tests:
           - {labels: '{alertname="RingMQSlowQuorum"}', value: 1}
           - {labels: '{alertname="RingMQFollowerBehind"}', value: 1}
           - {labels: '{alertname="RingMQConsumerLag"}', value: 1}
+          - {labels: '{alertname="RingMQBackupBehind"}', value: 1}
+          - {labels: '{alertname="RingMQBackupFailing"}', value: 1}
           - {labels: '{alertname="RingMQInsecure"}', value: 1}
           - {labels: '{alertname="RingMQAccessDenied"}', value: 1}
           - {labels: '{alertname="RingMQCertificateExpires"}', value: 1}

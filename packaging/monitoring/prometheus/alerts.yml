@@ -96,6 +96,22 @@ groups:
           summary: "{{ $labels.member }} has detected log corruption since it started."
           description: Run ringmq admin verify, and replace the disk if it happens again. A restart clears this alert.
 
+      - alert: RingMQBackupFailing
+        expr: ringmq_backup_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.node_id }} fails on {{ $labels.member }}."
+          description: ringmq admin status gives the cause. The disks fill with the log that waits for its upload.
+
+      - alert: RingMQBackupBehind
+        expr: ringmq_backup_age_seconds > 900 or ringmq_backup_restorable == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.node_id }} has no recent restore point."
+          description: See ringmq admin status. The first upload of a long log takes time; otherwise the store is away or too slow.
+
       - alert: RingMQNameserverUnreachable
         expr: ringmq_nameservers_failing > 0
         for: 5m

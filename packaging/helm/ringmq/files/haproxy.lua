@@ -1,0 +1,1 @@
+../../../one-address/haproxy.lua

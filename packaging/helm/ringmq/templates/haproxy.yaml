@@ -1,0 +1,130 @@
+{{- define "ringmq.haproxyConfig" -}}
+global
+  lua-load-per-thread /etc/haproxy/haproxy.lua
+  maxconn 5000
+  log stdout format raw daemon notice
+
+defaults
+  mode tcp
+  log global
+  # A failed connection is retried on another node immediately.
+  timeout connect 500ms
+  retries 3
+  option redispatch 1
+  # This is much longer than any long poll. The nodes close the connections of dead clients.
+  timeout client 10m
+  timeout server 10m
+  timeout client-fin 30s
+  timeout server-fin 30s
+  timeout check 1s
+
+frontend health
+  mode http
+  bind :5558
+  monitor-uri /live
+{{- $rings := include "ringmq.rings" . | fromJson }}
+{{- $external := ne .Values.external.type "none" }}
+
+# A server without a port is reached at the port to which the client has connected.
+listen shared
+  bind :9876,:8081,:5557{{ if $external }},:19876{{ end }}
+  option httpchk GET /ready
+  {{- include "ringmq.haproxyServers" . }}
+{{- range $ring, $port := $rings }}
+
+listen ring-{{ int $port }}
+  bind :{{ int $port }},:{{ sub $port 2 }}{{ if $external }},:{{ add $port 10000 }}{{ end }}
+  # Without these three, clients up to 5.0 wait half a minute for the pulls of a connection that has ended.
+  filter lua.ringmq
+  option nolinger
+  tcp-request connection reject if { nbsrv(ring-{{ int $port }}) eq 0 }
+  option httpchk GET /ready?ring={{ $ring }}
+  {{- include "ringmq.haproxyServers" $ }}
+{{- end }}
+{{- end }}
+
+{{- define "ringmq.haproxyServers" }}
+  balance roundrobin
+  http-check expect status 200
+  default-server check port 5558 inter 1s fastinter 500ms fall 3 rise 1 on-marked-down shutdown-sessions
+  {{- range include "ringmq.pods" . | fromJsonArray }}
+  server {{ . }} {{ . }}.{{ include "ringmq.domain" $ }}
+  {{- end }}
+{{- end }}
+
+{{- if .Values.haproxy.enabled }}
+{{- $config := include "ringmq.haproxyConfig" . }}
+{{- $selector := include "ringmq.selector" (list . "haproxy") | fromYaml }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "ringmq.metadata" (list . "haproxy" "-haproxy") | nindent 2 }}
+data:
+  haproxy.cfg: |
+    {{- $config | nindent 4 }}
+  haproxy.lua: |
+    {{- .Files.Get "files/haproxy.lua" | nindent 4 }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "ringmq.metadata" (list . "haproxy" "-haproxy") | nindent 2 }}
+spec:
+  replicas: {{ .Values.haproxy.replicas }}
+  selector: {matchLabels: {{ toJson $selector }}}
+  template:
+    metadata:
+      {{- include "ringmq.podMetadata" (list . "haproxy") | nindent 6 }}
+    spec:
+      {{- include "ringmq.podSpec" . | nindent 6 }}
+      automountServiceAccountToken: false
+      topologySpreadConstraints:
+        {{- $spread := dict "kubernetes.io/hostname" "ScheduleAnyway" }}
+        {{- if eq .Values.spread "zone" }}{{ $_ := set $spread "topology.kubernetes.io/zone" "DoNotSchedule" }}{{ end }}
+        {{- range $key, $otherwise := $spread }}
+        - topologyKey: {{ $key }}
+          maxSkew: 1
+          whenUnsatisfiable: {{ $otherwise }}
+          nodeTaintsPolicy: Honor
+          labelSelector: {matchLabels: {{ toJson $selector }}}
+          matchLabelKeys: [pod-template-hash]
+        {{- end }}
+      # A lost host should not take both a node and a proxy.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 50
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: {matchLabels: {{ include "ringmq.selector" (list . "node") | fromYaml | toJson }}}
+      volumes:
+        - {name: config, configMap: {name: {{ include "ringmq.name" . }}-haproxy}}
+      containers:
+        - name: haproxy
+          image: {{ quote .Values.haproxy.image }}
+          {{- include "ringmq.securityContext" . | nindent 10 }}
+          command: [haproxy, -db, -f, /etc/haproxy/haproxy.cfg]
+          env:
+            # A new configuration restarts the pods.
+            - {name: CONFIG_SHA256, value: {{ sha256sum $config | quote }}}
+          resources: {{ toJson .Values.haproxy.resources }}
+          volumeMounts:
+            - {name: config, mountPath: /etc/haproxy, readOnly: true}
+          readinessProbe:
+            httpGet: {port: 5558, path: /live}
+            periodSeconds: 2
+          livenessProbe:
+            httpGet: {port: 5558, path: /live}
+          # The Services drop the pod before it stops listening.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "ringmq.metadata" (list . "haproxy" "-haproxy") | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {{ toJson $selector }}}
+{{- end }}

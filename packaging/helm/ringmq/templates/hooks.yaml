@@ -1,0 +1,61 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  {{- include "ringmq.metadata" (list . "test" "-test") | nindent 2 }}
+  annotations:
+    helm.sh/hook: test
+spec:
+  {{- include "ringmq.toolPodSpec" (list .
+    "cluster status --timeout 1m"
+    "topic create helm-test"
+    "produce helm-test hello"
+    "consume helm-test --from first --count 1"
+    "topic delete helm-test --yes") | nindent 2 }}
+
+{{- with include "ringmq.existing" (list . "apps/v1" "StatefulSet" (include "ringmq.name" .)) | fromJson }}
+{{- $running := get .metadata.annotations "ringmq.io/rings" | fromJson }}
+{{- $checks := list }}
+{{- range $ring, $_ := $running }}
+{{- if has $ring $.Values.retiredRings }}{{ $checks = append $checks (print "cluster retire-ring " $ring " --check") }}{{ end }}
+{{- end }}
+{{- if $checks }}
+---
+# Ends the upgrade before any change if a ring in retiredRings is not retired.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "ringmq.metadata" (list $ "check-retired" "-check-retired") | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      {{- include "ringmq.podMetadata" (list $ "check-retired") | nindent 6 }}
+    spec:
+      {{- include "ringmq.toolPodSpec" (prepend $checks $) | nindent 6 }}
+{{- end }}
+{{- $commands := list }}
+{{- range $ring, $port := include "ringmq.rings" $ | fromJson }}
+{{- if not (hasKey $running $ring) }}{{ $commands = append $commands (print "cluster add-ring " $ring " --port " (int $port) " --wait 1h") }}{{ end }}
+{{- end }}
+{{- if $commands }}
+---
+# Gives a new ring the users and groups of the others, once all nodes have restarted with it.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "ringmq.metadata" (list $ "add-ring" "-add-ring") | nindent 2 }}
+  annotations:
+    helm.sh/hook: post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  template:
+    metadata:
+      {{- include "ringmq.podMetadata" (list $ "add-ring") | nindent 6 }}
+    spec:
+      {{- include "ringmq.toolPodSpec" (prepend $commands $) | nindent 6 }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,131 @@
+# The manual is docs/how-to/kubernetes.md. A value marked "fixed" cannot change in an upgrade.
+
+image:
+  repository: ringmq
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The number of nodes. Each has a replica of every ring. Fixed.
+replicas: 3
+
+# The rings and their client ports: 10911, 10921, 10931 and so on.
+rings:
+  ring-0: 10911
+# The rings that 'ringmq cluster retire-ring' has retired. The nodes do not start them.
+retiredRings: []
+
+# Keys of docs/reference/configuration.md. clusterName and segmentBytes are fixed.
+settings:
+  electionTimeoutMs: 1000
+javaOptions: []
+
+# The heap is a third of the memory limit. The threads follow the CPU limit, or else the CPU request.
+resources:
+  requests:
+    cpu: 1
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# The claim of each node. Fixed; the manual says how to grow the volumes.
+storage:
+  size: 50Gi
+  # The default is the cluster's default class.
+  className: ""
+
+# zone: the nodes run in three zones. host: each has a host of its own. none: anywhere.
+spread: zone
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# The revision of the release that may restart the nodes while one of them is not ready. The refusal gives the number.
+upgradeUnready: 0
+
+auth:
+  # Whether clients need a user.
+  enabled: true
+  # A Secret with admin.key and super-user.yml, instead of a generated one. Fixed.
+  existingSecret: ""
+
+tls:
+  # Fixed, as is the source of the certificate.
+  enabled: true
+  # A Secret with tls.crt, tls.key and ca.crt, instead of a generated one.
+  existingSecret: ""
+  # The issuer from which cert-manager gets the certificate, such as {name: my-ca, kind: ClusterIssuer}. It must provide
+  # ca.crt, and its authority must not change.
+  issuerRef: {}
+  # Further host names and IPv4 addresses for the certificate.
+  extraNames: []
+
+# Clients outside of Kubernetes.
+external:
+  # none, LoadBalancer or NodePort.
+  type: none
+  # LoadBalancer: the DNS domain of the load balancers. Each has the name of its pod in it, and the shared one the name of the StatefulSet.
+  domain: ""
+  annotations: {}
+  sourceRanges: []
+  # NodePort: a host that leads to any machine of the cluster, and a multiple of 10. The chart uses 20 ports, and 10 more for each ring.
+  host: ""
+  firstNodePort: 31000
+
+# The backup to an S3-compatible store.
+backup:
+  # s3://BUCKET/PREFIX. Each cluster needs its own prefix.
+  url: ""
+  region: ""
+  # https://HOST:PORT, for a store other than Amazon S3. Add "pathStyle: false" if it needs the bucket in the host name.
+  endpoint: ""
+  # environment uses existingSecret. web-identity and container use the role of serviceAccount, and instance that of the host.
+  credentials: environment
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  existingSecret: ""
+  # An existing service account for the nodes.
+  serviceAccount: ""
+  # Options of 'ringmq backup restore' for the job that restores a cluster, such as --at=2026-12-24T18:00.
+  restoreOptions: []
+
+# Proxies behind the shared Services, which take clients off a lost or frozen node within seconds.
+haproxy:
+  enabled: false
+  # Whether the Services still lead to the nodes. Use it to start the proxies of a running release.
+  standby: false
+  # Release 2.6 or later, with Lua.
+  image: docker.io/library/haproxy:3.2
+  # Clients use the proxies of their zone, so each zone needs two.
+  replicas: 6
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 256Mi
+
+# Objects for the Prometheus operator, and a ConfigMap for Grafana's sidecar.
+monitoring:
+  serviceMonitor: false
+  rules: false
+  dashboards: false
+  labels: {}
+
+networkPolicy:
+  enabled: false
+  # The peers that may use the client ports, and the port of metrics and console. The default is this namespace.
+  clients:
+    - podSelector: {}
+  monitoring:
+    - podSelector: {}

@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# Sourced by scripts/test: puts the S3 servers with which backups are tested on the PATH.
+
+# shellcheck source=/dev/null
+. "${BASH_SOURCE[0]%/*}/conda.sh"
+
+# Installs Garage and SeaweedFS. If they are unavailable, prints a warning and continues.
+ensure_s3_servers() {
+  local directory
+  hash garage weed 2>/dev/null && return 0
+  if directory=$(conda_environment s3-servers garage=2.2.0 seaweedfs=4.18); then
+    PATH=$PATH:$directory/bin
+  else
+    echo "no Garage and SeaweedFS: the tests of backups in S3 will be skipped" >&2
+  fi
+}
