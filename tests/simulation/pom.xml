@@ -17,8 +17,10 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-grpc</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-namesrv</artifactId></dependency>
     <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-cli</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><type>test-jar</type></dependency>
   </dependencies>
 
   <build>

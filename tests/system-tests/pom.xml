@@ -12,6 +12,8 @@
   <name>RingMQ :: system-tests</name>
 
   <dependencies>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-chaos</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId><scope>test</scope></dependency>
@@ -33,6 +35,10 @@
       </exclusions>
     </dependency>
     <!-- These are started as processes, so they are not on the class path. They are listed only so that they are built first. -->
+    <dependency>
+      <groupId>io.ringmq</groupId><artifactId>ringmq-backup-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>io.ringmq</groupId><artifactId>ringmq-broker</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

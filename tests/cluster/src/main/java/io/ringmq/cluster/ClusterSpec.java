@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  * @param flush sync or async
  * @param heap of a broker, as -Xmx takes it
  * @param brokerKeys keys of the brokers' properties files beyond, or instead of, those this class sets; httpPort=auto
- *     and grpcPort=auto give each process the port of the table, and ringAddress=auto puts a {@link Balancer} before the nodes
+ *     and grpcPort=auto give each process the port of the table, and ringAddress=auto puts a {@link Balancer} before the nodes. In a value, {node} is the
+ *     name of the node, and {dir} the directory
  * @param placement where the processes run; loopback unless said otherwise
  */
 public record ClusterSpec(
@@ -323,7 +324,8 @@ public record ClusterSpec(
         keys.put("autoCreateTopicEnable", "true");
         keys.put("autoCreateSubscriptionGroup", "true");
         keys.put("segmentBytes", "64MiB");
-        brokerKeys.forEach((key, value) -> keys.put(key, value.replace("{node}", nodeName(node))));
+        brokerKeys.forEach((key, value) ->
+                keys.put(key, value.replace("{node}", nodeName(node)).replace("{dir}", dir.toString())));
         keys.replace(HTTP_PORT, OWN_PORT, Integer.toString(httpPort(node)));
         keys.replace(GRPC_PORT, OWN_PORT, Integer.toString(grpcPort(node)));
         if (hasOneAddress()) {

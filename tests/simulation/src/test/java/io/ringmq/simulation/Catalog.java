@@ -1,5 +1,7 @@
 package io.ringmq.simulation;
 
+import io.ringmq.simulation.check.BackupsComplete;
+import io.ringmq.simulation.check.BackupsRestore;
 import io.ringmq.simulation.check.BudgetsAndKeys;
 import io.ringmq.simulation.check.DeliveryChecks;
 import io.ringmq.simulation.check.MessagesDelivered;
@@ -8,6 +10,7 @@ import io.ringmq.simulation.check.NoErrors;
 import io.ringmq.simulation.check.NobodyLockedOut;
 import io.ringmq.simulation.check.ReplicasEqual;
 import io.ringmq.simulation.check.TimersOnTime;
+import io.ringmq.simulation.fault.BucketFaults;
 import io.ringmq.simulation.fault.Cleaning;
 import io.ringmq.simulation.fault.ClosedRing;
 import io.ringmq.simulation.fault.LiveSettings;
@@ -30,6 +33,8 @@ import io.ringmq.simulation.model.CounterModel;
 import io.ringmq.simulation.model.LevelModel;
 import io.ringmq.simulation.model.ListModel;
 import io.ringmq.simulation.model.LookupModel;
+import io.ringmq.simulation.model.MoveModel;
+import io.ringmq.simulation.model.QuotaModel;
 import io.ringmq.simulation.model.ReceiveModel;
 import io.ringmq.simulation.model.RecoveryModel;
 import io.ringmq.simulation.model.ReplyModel;
@@ -54,8 +59,10 @@ import io.ringmq.simulation.workload.Leases;
 import io.ringmq.simulation.workload.Lists;
 import io.ringmq.simulation.workload.Lookups;
 import io.ringmq.simulation.workload.MovedTable;
+import io.ringmq.simulation.workload.Moves;
 import io.ringmq.simulation.workload.Pops;
 import io.ringmq.simulation.workload.PushGroup;
+import io.ringmq.simulation.workload.QuotaSends;
 import io.ringmq.simulation.workload.RawPops;
 import io.ringmq.simulation.workload.RawSends;
 import io.ringmq.simulation.workload.RequestsAndReplies;
@@ -99,8 +106,10 @@ record Catalog(
         workloads.put("lists", Lists::new);
         workloads.put("lookups", Lookups::new);
         workloads.put("moved-table", MovedTable::new);
+        workloads.put("moves", Moves::new);
         workloads.put("ordered-consumers", PushGroup::ordered);
         workloads.put("pops", Pops::new);
+        workloads.put("quotas", QuotaSends::new);
         workloads.put("raw-pops", RawPops::new);
         workloads.put("raw-sends", RawSends::new);
         workloads.put("replies", RequestsAndReplies::new);
@@ -119,6 +128,7 @@ record Catalog(
 
     private static Map<String, Fault> allFaults() {
         Map<String, Fault> faults = new TreeMap<>();
+        faults.put("bucket", new BucketFaults());
         faults.put("change-group", ManagedGroup::change);
         faults.put("change-topic", ManagedTopic::change);
         faults.put("closed-ring", ClosedRing::inject);
@@ -143,6 +153,7 @@ record Catalog(
         faults.put("resize-topic", ManagedTopic::resize);
         faults.put("restore", RingRestore::inject);
         faults.put("retention", Cleaning::inject);
+        faults.put("slow-apply", MachineFaults::slowApply);
         faults.put("slow-link", MachineFaults::slowLink);
         faults.put("slow-workers", new SlowWorkers());
         faults.put("small-budgets", SmallBudgets::inject);
@@ -155,6 +166,8 @@ record Catalog(
 
     private static Map<String, Supplier<Check>> allChecks() {
         Map<String, Supplier<Check>> checks = new TreeMap<>();
+        checks.put("backups are complete", BackupsComplete::new);
+        checks.put("backups restore the state", BackupsRestore::new);
         checks.put("budgets equal a recount", BudgetsAndKeys::new);
         checks.put("clients recover", () -> new ModelCheck(RecoveryModel.class));
         checks.put("groups consume everything", DeliveryChecks::groups);
@@ -164,12 +177,14 @@ record Catalog(
         checks.put("messages are delivered", MessagesDelivered::new);
         checks.put("messages are found", () -> new ModelCheck(LookupModel.class));
         checks.put("moved tables keep rising", () -> new ModelCheck(VersionModel.class));
+        checks.put("moves keep the order of keys", () -> new ModelCheck(MoveModel.class));
         checks.put("no error occurs", NoErrors::new);
         checks.put("nobody is locked out", NobodyLockedOut::new);
         checks.put("offsets do not move back", () -> new ModelCheck(CommitModel.class));
         checks.put("pops hide messages", DeliveryChecks::pops);
         checks.put("properties are kept", () -> new ModelCheck(ContentModel.class));
         checks.put("queues are lists", DeliveryChecks::queues);
+        checks.put("quotas are kept", () -> new ModelCheck(QuotaModel.class));
         checks.put("replicas are equal", ReplicasEqual::new);
         checks.put("requests get their replies", () -> new ModelCheck(ReplyModel.class));
         checks.put("rights are enforced", () -> new ModelCheck(UserModel.class));

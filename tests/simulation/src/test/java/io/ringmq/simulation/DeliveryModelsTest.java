@@ -10,6 +10,7 @@ import io.ringmq.simulation.model.PopModel;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.QueueModel.Queue;
 import io.ringmq.simulation.model.RecoveryModel;
+import io.ringmq.simulation.model.Restores;
 import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.simulation.model.TimerModel;
 import io.ringmq.simulation.model.TimerModel.Kind;
@@ -162,10 +163,39 @@ class DeliveryModelsTest {
         TransactionModel.Half both = half("both", End.COMMIT, End.ROLLBACK);
         both.confirmed(End.COMMIT);
         both.confirmed(End.ROLLBACK);
-        half("refused", End.COMMIT).confirmed(End.ROLLBACK);
+        half("refused", End.COMMIT).rejected(End.COMMIT, 20);
         half("open").checked(5_999);
         assertFinds(transactions.forbidden(queues, clocks), "both committed", "nobody decided", "after only 5999 ms");
-        assertFinds(transactions.missing(queues), "both was committed", "refused was committed", "open is open");
+        assertFinds(
+                transactions.missing(queues, clocks), "both was committed", "refused was committed", "open is open");
+    }
+
+    @Test
+    void transactionIsSetAsideOnlyAfterItsChecksAndInsteadOfAppearing() {
+        Queue setAside = new Queue(TransactionModel.SET_ASIDE, "ring", 0);
+        half("early");
+        half("late", End.COMMIT).rejected(End.COMMIT, 80_000);
+        half("both", End.COMMIT);
+        append(setAside, 70_000, "early");
+        append(setAside, 80_000, "late", "both");
+        append(QUEUE, 80_000, "both");
+        assertFinds(transactions.forbidden(queues, clocks), "before its last check", "and has appeared");
+        assertFinds(transactions.missing(queues, clocks));
+    }
+
+    @Test
+    void aRestoreExcusesOnlyItsOwnRing() {
+        for (String ring : List.of("ring", "other")) {
+            half("of " + ring).storedIn(ring);
+            TimerModel.Timed timed = timers.begin("T", "of " + ring, Kind.DELAY, 0, 1, true);
+            timed.sendEnded(true, 1);
+            timed.storedIn(ring);
+        }
+        Restores.Restore restore = new Restores.Restore("ring", 0, 2, (topic, queue) -> 0);
+        transactions.restored(restore);
+        timers.restored(restore);
+        assertFinds(transactions.missing(queues, clocks), "of other");
+        assertFinds(timers.missing(queues, retention, 3), "of other");
     }
 
     @Test
@@ -203,13 +233,26 @@ class DeliveryModelsTest {
         pops.received("hidden", 1, 90, 100, 99);
         popped("shortened").extending(50);
         pops.received("shortened", 1, 90, 100, 99);
-        popped("extended").extended(300);
+        popped("extended").extended(300, 2);
         pops.received("extended", 1, 190, 100, 200);
-        popped("acknowledged").acknowledged();
+        popped("acknowledged").acknowledged(2);
         pops.received("acknowledged", 1, 190, 100, 200);
         assertFinds(pops.forbidden(queues, clocks), "1 ms before", "100 ms before", "although it was acknowledged");
         group.reset(QUEUE, 0, 150);
         assertFinds(pops.forbidden(queues, clocks), "1 ms before");
+    }
+
+    @Test
+    void handleThatARestoreBringsBackMayBeUsedAfterALaterDelivery() {
+        PopModel.Popped early = popped("early");
+        PopModel.Popped late = popped("late");
+        pops.backedUp(QUEUE.ring());
+        pops.received("early", 1, 190, 100, 200);
+        pops.received("late", 1, 190, 100, 200);
+        early.acknowledged(250);
+        pops.restored(new Restores.Restore(QUEUE.ring(), 50, 300, (topic, queueId) -> 0));
+        late.acknowledged(350);
+        assertFinds(pops.forbidden(queues, clocks), "of early was followed by another");
     }
 
     @Test
@@ -220,7 +263,7 @@ class DeliveryModelsTest {
         pops.received("endless", 2, 190, 100, 200);
         popped("dead");
         append(DEAD, 200, "dead", "dead");
-        popped("done").acknowledged();
+        popped("done").acknowledged(2);
         append(DEAD, 200, "done");
         assertFinds(
                 pops.forbidden(queues, clocks),

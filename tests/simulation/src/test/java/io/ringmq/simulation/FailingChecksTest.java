@@ -2,12 +2,15 @@ package io.ringmq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.backup.store.MemoryObjectStore;
 import io.ringmq.client.admin.AccessRule;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.simulation.cluster.Security;
 import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.workload.Clients;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,7 +28,10 @@ class FailingChecksTest {
         List<String> names =
                 Stream.concat(Stream.of(workloads), Stream.of("damage")).toList();
 
-        Result result = Simulation.run(new Plan(1, names, List.of(), 50), catalog);
+        assertFails(check, detail, Simulation.run(new Plan(1, names, List.of(), 50), catalog));
+    }
+
+    private static void assertFails(String check, String detail, Result result) {
 
         assertTrue(
                 result.failure() != null
@@ -52,6 +58,50 @@ class FailingChecksTest {
         try (Admin admin = Clients.admin(simulation)) {
             admin.users()
                     .setRules(Security.APPLICATION.accessKey(), List.of(AccessRule.deny("*", AccessRule.Action.ALL)));
+        }
+    }
+
+    @Test
+    void aLostRestorePointFailsTheRun() {
+        Catalog catalog = Catalog.all();
+        catalog.faults().put("backup", Fault.setting((settings, random) -> settings.backup = true));
+        catalog.workloads().put("damage", (simulation, random) -> {
+            MemoryObjectStore store = simulation.cluster.bucket.store;
+            simulation.cluster.scheduler.after(9_900, () -> store.names("").forEach(name -> delete(store, name)));
+            return unused -> {};
+        });
+
+        assertFails(
+                "backups are complete",
+                "has lost the restore point",
+                Simulation.run(new Plan(1, List.of("damage"), List.of("backup"), 100), catalog));
+    }
+
+    @Test
+    void aDamagedSnapshotInTheBucketFailsTheRun() {
+        Catalog catalog = Catalog.all();
+        catalog.faults().put("backup", Fault.setting((settings, random) -> settings.backup = true));
+        catalog.workloads().put("damage", (simulation, random) -> {
+            MemoryObjectStore store = simulation.cluster.bucket.store;
+            simulation.cluster.scheduler.after(
+                    9_900,
+                    () -> store.names("").stream()
+                            .filter(name -> name.contains("/files/"))
+                            .forEach(name -> store.flipBit(name, 99)));
+            return unused -> {};
+        });
+
+        assertFails(
+                "backups restore the state",
+                "is damaged",
+                Simulation.run(new Plan(1, List.of("damage"), List.of("backup"), 200), catalog));
+    }
+
+    private static void delete(MemoryObjectStore store, String name) {
+        try {
+            store.delete(name);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

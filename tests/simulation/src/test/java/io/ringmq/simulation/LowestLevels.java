@@ -10,6 +10,7 @@ import java.util.Set;
  */
 final class LowestLevels {
     private static final Set<String> LEVEL_1 = Set.of(
+            "bucket",
             "copy",
             "crash",
             "crash-all",
@@ -30,6 +31,7 @@ final class LowestLevels {
             "resends",
             "retries",
             "sends",
+            "slow-apply",
             "slow-link",
             "timers",
             "transactions",

@@ -30,8 +30,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** One process of {@code StockApplications} on an Apache cluster, and the checks of what it has sent and consumed. */
+/** One process of {@code StockApplications}, and the checks of what it has sent and consumed. */
 final class Applications implements AutoCloseable {
     static final List<String> TOPICS = List.of("plain", "ordered", "transactions", "delayed", "poison");
     static final int QUEUES = 4;
@@ -49,50 +50,53 @@ final class Applications implements AutoCloseable {
     private final Await await;
     private final EventProcess process;
 
-    /** Creates the topics and groups, and starts consumers and producers. */
-    Applications(ApacheCluster old, Await await, List<String> options) {
+    /**
+     * Creates the groups, and starts consumers and producers. The {@link #TOPICS} must exist.
+     *
+     * @param broker sends a request that must succeed to the broker that has the topics
+     * @param pop whether a further group pops
+     */
+    Applications(Consumer<Command> broker, StockClient client, boolean pop, Await await, List<String> options) {
         this.await = await;
+        if (pop) {
+            topicsOfGroups.put("popping", List.of("plain"));
+            SetRequestModeBody mode = new SetRequestModeBody("plain", "popping", RequestMode.POP, 0);
+            broker.accept(Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE, Map.of())
+                    .withBody(mode.encode()));
+        }
+        topicsOfGroups.forEach((group, topics) -> createGroup(broker, group, topics));
+        List<String> all = new ArrayList<>(options);
+        all.addAll(List.of("--pop", Boolean.toString(pop)));
+        process = client.start("StockApplications", log, all.toArray(String[]::new));
+        process.tell("send");
+    }
+
+    /** Creates the topics on an Apache cluster, and starts the applications there. */
+    static Applications on(ApacheCluster old, Await await, List<String> options) {
         ApacheSpec spec = old.spec();
         // 4.9 has no pops, and the small test does not wait the minute for which one stays in flight.
         boolean pop = Set.of(ApacheMode.DLEDGER, ApacheMode.CONTROLLER)
                 .contains(spec.layout().mode());
         TOPICS.forEach(topic -> old.createTopic(topic, QUEUES));
-        if (pop) {
-            topicsOfGroups.put("popping", List.of("plain"));
-            SetRequestModeBody mode = new SetRequestModeBody("plain", "popping", RequestMode.POP, 0);
-            old.call(
-                    old.master(),
-                    Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE, Map.of())
-                            .withBody(mode.encode()));
-        }
-        topicsOfGroups.forEach((group, topics) -> createGroup(old, group, topics));
-        List<String> all = new ArrayList<>(options);
-        all.addAll(List.of("--pop", Boolean.toString(pop)));
-        process = new StockClient(
-                        Distribution.fromSystemProperty(),
-                        spec.layout().mode().client(),
-                        spec.namesrvAddress(),
-                        spec.dir().resolve("client"),
-                        "256m")
-                .start("StockApplications", log, all.toArray(String[]::new));
-        process.tell("send");
+        StockClient client = new StockClient(
+                Distribution.fromSystemProperty(),
+                spec.layout().mode().client(),
+                spec.namesrvAddress(),
+                spec.dir().resolve("client"),
+                "256m");
+        String master = old.master();
+        return new Applications(request -> old.call(master, request), client, pop, await, options);
     }
 
     /** Creates a group with offsets, as if it had consumed before. */
-    private static void createGroup(ApacheCluster old, String group, List<String> topics) {
-        String master = old.master();
+    private static void createGroup(Consumer<Command> broker, String group, List<String> topics) {
         byte[] body = ("{\"groupName\":\"" + group + "\"}").getBytes(StandardCharsets.UTF_8);
-        old.call(
-                master,
-                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of())
-                        .withBody(body));
+        broker.accept(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of())
+                .withBody(body));
         for (String topic : topics) {
             for (int queue = 0; queue < QUEUES; queue++) {
-                old.call(
-                        master,
-                        Command.request(
-                                RequestCode.UPDATE_CONSUMER_OFFSET,
-                                new UpdateConsumerOffsetHeader(group, topic, queue, 0)));
+                broker.accept(Command.request(
+                        RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader(group, topic, queue, 0)));
             }
         }
     }

@@ -63,12 +63,28 @@ final class ClusterHarness implements AutoCloseable {
 
     private static ClusterHarness startPlaced(String name, UnaryOperator<ClusterSpec> changes) {
         Await await = new Await(Clock.systemUTC());
-        // Otherwise every stop under load would wait for the clients' route poll.
-        ClusterSpec usual = ClusterSpec.defaults(directory(name, await)).withBrokerKey("stopDrainSec", "0");
-        ClusterSpec spec = changes.apply(usual);
+        ClusterSpec spec = changes.apply(usualSpec(name, await));
         ClusterHarness harness = new ClusterHarness(LocalCluster.start(spec, Distribution.fromSystemProperty(), await));
         harness.cluster.awaitAllRegistered();
         return harness;
+    }
+
+    /** Writes the settings of a cluster, and starts nothing. */
+    static ClusterHarness prepare(String name, UnaryOperator<ClusterSpec> changes) {
+        Await await = new Await(Clock.systemUTC());
+        ClusterSpec spec = Ports.next(changes.apply(usualSpec(name, await)));
+        return new ClusterHarness(LocalCluster.prepare(spec, Distribution.fromSystemProperty(), await));
+    }
+
+    /** Starts the processes of a prepared cluster, and waits for its leaders. */
+    void startProcesses() {
+        LocalCluster.start(cluster.spec(), cluster.distribution(), cluster.await())
+                .close();
+    }
+
+    private static ClusterSpec usualSpec(String name, Await await) {
+        // Otherwise every stop under load would wait for the clients' route poll.
+        return ClusterSpec.defaults(directory(name, await)).withBrokerKey("stopDrainSec", "0");
     }
 
     /** Returns a shape in which a busy machine causes no election. */

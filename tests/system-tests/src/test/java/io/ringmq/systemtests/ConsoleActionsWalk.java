@@ -50,6 +50,7 @@ final class ConsoleActionsWalk {
         as("onlooker", this::onlyLooking);
         as("stranger", this::withoutRights);
         as("tuner", this::settings);
+        as("tuner", this::quotas);
         as("shopkeeper", tab -> {
             deadLetters(tab);
             delete(tab);
@@ -92,6 +93,21 @@ final class ConsoleActionsWalk {
     private static void finish(ConsoleTab tab, String button, String outcome) {
         commit(tab, button, outcome);
         close(tab);
+    }
+
+    private void quotas(ConsoleTab tab) {
+        tab.follow("Quotas");
+        tab.press("Set a quota");
+        field(tab, "Name").fill("shop");
+        field(tab, "Bytes in").fill("0");
+        commit(tab, "Save", "a limit of 0");
+        field(tab, "Bytes in").fill("10MiB");
+        finish(tab, "Save", "The quota was saved.");
+        Locator quota = tab.row("Quotas", "shop");
+        assertThat(quota).containsText("MiB");
+        look(tab, "quotas");
+        tab.press(quota, "Delete");
+        finish(tab, "Delete", "The quota was deleted.");
     }
 
     private void users(ConsoleTab tab) {

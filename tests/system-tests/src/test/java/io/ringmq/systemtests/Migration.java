@@ -57,7 +57,7 @@ final class Migration implements AutoCloseable {
             all.addAll(List.of(
                     "--user", ApacheAccess.APPLICATION.accessKey(), "--secret", ApacheAccess.APPLICATION.secretKey()));
         }
-        Applications applications = new Applications(old, await, all);
+        Applications applications = Applications.on(old, await, all);
         stops.push(applications::close);
         applications.awaitTrafficOn(oldBroker());
         return applications;

@@ -9,6 +9,9 @@ import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.admin.cluster.ClusterAdminException;
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.chaos.fault.Namespaces;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.QuotaLimits;
+import io.ringmq.client.admin.QuotaOwner;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.ClusterView;
 import io.ringmq.cluster.LocalCluster;
@@ -71,6 +74,7 @@ class MonitoringIT {
     @LongRun
     void everyAlertFires() throws IOException {
         watch((scenario, disk) -> {
+            scenario.theBackupFails(disk);
             scenario.disksAreSlow();
             scenario.aFollowerDiesAndReturnsDamaged();
             scenario.boardsAndManualMatchTheScrape();
@@ -120,6 +124,8 @@ class MonitoringIT {
                 .withBrokerKey("tlsKey", pem + "/server.key")
                 .withBrokerKey("tlsTrusted", pem + "/authority.pem")
                 .withBrokerKey("dataDir", disk + "/{node}")
+                .withBrokerKey("backupUrl", "file:" + disk + "/backup")
+                .withBrokerKey("backupIntervalMs", "1000")
                 .withBrokerKey("zone", "zone-{node}")
                 .withBrokerKey("segmentBytes", "8MiB")
                 .withBrokerKey("electionTimeoutMs", "1500");
@@ -215,6 +221,19 @@ class MonitoringIT {
             fires("DeadLetters");
         }
 
+        void theBackupFails(Path disk) throws IOException {
+            Path uploads = disk.resolve("backup/.uploads");
+            query("ringmq_backup_restorable == 1");
+            until(
+                    "a file in place of a directory",
+                    () -> Prometheus.run("sh", "-c", "rm -rf \"$0\" && : >\"$0\"", uploads.toString())
+                            .isEmpty());
+            fires("BackupFailing", "BackupBehind");
+            until("health to say so", () -> says(cluster.awaitLeader(0), "/health", "the backup fails"));
+            Files.delete(uploads);
+            healthy();
+        }
+
         void disksAreSlow() throws IOException {
             List<String> command = new ArrayList<>(List.of(
                     "strace", "-f", "-qq", "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_exit=300000"));
@@ -272,6 +291,12 @@ class MonitoringIT {
 
         void boardsAndManualMatchTheScrape() throws IOException {
             new AdminTool(cluster).untilDone("snapshot");
+            try (Admin admin = Admin.builder()
+                    .nameservers(spec.namesrvAddress())
+                    .timeout(TIMEOUT)
+                    .build()) {
+                admin.quotas().set(QuotaOwner.topic(TOPIC), QuotaLimits.none().withMessagesIn(100_000));
+            }
             for (String board : List.of("ringmq-service.json", "ringmq-replication.json")) {
                 List<String> queries = Prometheus.queries(board);
                 assertFalse(queries.isEmpty());

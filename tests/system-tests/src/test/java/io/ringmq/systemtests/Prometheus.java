@@ -53,7 +53,7 @@ final class Prometheus implements AutoCloseable {
         address = "127.0.0.1:" + port;
         Files.writeString(
                 dir.resolve("alerts.yml"),
-                rules().replaceAll("for: \\w+", "for: 0s").replaceAll("(lag_seconds\\S* > 3)0+", "$1"));
+                rules().replaceAll("for: \\w+", "for: 0s").replaceAll("(lag_seconds\\S* > 3|age_seconds > 9)0+", "$1"));
         String config = Files.readString(SHIPPED.resolve("prometheus/prometheus.yml"))
                 .replace("15s", "1s")
                 .replaceAll("targets: .*", "targets: ['" + String.join("', '", targets) + "']");

@@ -68,6 +68,7 @@ class UserCommandsIT {
                         .exitCode());
         assertTrue(root.run("user create shop", "another secret\n").err().contains("ringmq user change"));
         rights();
+        quotas();
         secrets();
 
         root.fails(1, "user delete root -y", "last super user");
@@ -75,6 +76,22 @@ class UserCommandsIT {
         root.ok("user delete shop -y");
         root.fails(1, "acl allow shop Pub Topic:orders", "there is no user 'shop'", "ringmq user create");
         assertEquals(List.of("root"), root.json("user list").findValuesAsText("name"));
+    }
+
+    private void quotas() {
+        assertEquals(
+                "Set the quota of user shop in ring-0.\n",
+                root.ok("quota set user shop --messages-in 5 --bytes-out 1KiB"));
+        String before = root.ok("quota list --json");
+        assertEquals(List.of("5", "1024"), root.json("quota list").findValuesAsText("limit"));
+        root.fails(2, "quota set user shop --messages-in 0 --bytes-out 9", "--messages-in", "a limit of 0");
+        root.fails(2, "quota set group TOOLS_CONSUMER --bytes-in 9", "only consumes");
+        root.fails(1, "quota set user nobody --messages-in 5", "there is no user 'nobody'", "ringmq user list");
+        root.fails(1, "quota delete topic orders", "topic orders has no quota");
+        shop.fails(1, "quota delete user shop", "lacks the right");
+        assertEquals(before, root.ok("quota list --json"));
+        root.ok("quota delete user shop");
+        assertEquals("[]\n", root.ok("quota list --json"));
     }
 
     private void rights() {

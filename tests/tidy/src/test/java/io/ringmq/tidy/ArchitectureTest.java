@@ -89,6 +89,7 @@ class ArchitectureTest {
                         noPackageCycles(),
                         checkerKnowsHistoriesOnly(),
                         jraftStaysInRaft(),
+                        theAwsSdkStaysInItsAdapter(),
                         nettyStaysInTransports(),
                         grpcStaysInItsAdapter(),
                         sdkInternalsStayInside(),
@@ -191,6 +192,8 @@ class ArchitectureTest {
                 .definedBy("io.ringmq.store..")
                 .layer("raft")
                 .definedBy("io.ringmq.raft..")
+                .layer("backup")
+                .definedBy("io.ringmq.backup..")
                 .layer("broker")
                 .definedBy("io.ringmq.broker..")
                 .layer("namesrv")
@@ -213,6 +216,12 @@ class ArchitectureTest {
                 .mayNotAccessAnyLayer()
                 .whereLayer("raft")
                 .mayOnlyAccessLayers("store")
+                .layer("backup-cli")
+                .definedBy("io.ringmq.backupcli..")
+                .whereLayer("backup-cli")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("backup")
+                .mayOnlyAccessLayers("raft", "store")
                 .whereLayer("server")
                 .mayOnlyAccessLayers("remoting")
                 .whereLayer("namesrv")
@@ -226,7 +235,8 @@ class ArchitectureTest {
                 .whereLayer("raft-admin")
                 .mayOnlyAccessLayers("server", "remoting")
                 .whereLayer("broker")
-                .mayOnlyAccessLayers("raft", "store", "namesrv", "console", "raft-admin", "server", "remoting")
+                .mayOnlyAccessLayers(
+                        "backup", "raft", "store", "namesrv", "console", "raft-admin", "server", "remoting")
                 .as("modules depend along the arrows of ARCHITECTURE.md");
     }
 
@@ -264,6 +274,16 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("com.alipay..")
                 .as("only raft knows JRaft; use io.ringmq.raft.RaftGroup");
+    }
+
+    private static ArchRule theAwsSdkStaysInItsAdapter() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage("io.ringmq.backup.s3")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon..")
+                .as("a node without a bucket loads nothing of the AWS SDK; use io.ringmq.backup.store.ObjectStore");
     }
 
     private static ArchRule nettyStaysInTransports() {

@@ -85,6 +85,17 @@ final class OperatorGenerators {
                     String text = line.repeat(d.upTo(Limit.SETTINGS_BYTES.value() / line.length()));
                     return d.request().withBody(text.getBytes(StandardCharsets.UTF_8));
                 }),
+                RemotingGenerator.of(
+                        "change-quota",
+                        RequestCode.SET_QUOTA,
+                        USE,
+                        d -> d.request(
+                                "kind",
+                                "topic",
+                                "name",
+                                RingFixture.SINK,
+                                "bytesIn",
+                                Long.toString((1L << 40) - d.next() % 2))),
                 RemotingGenerator.of("status", RequestCode.GET_REPLICA_STATUS, SURVEY, GeneratorContext::request),
                 RemotingGenerator.of("transfer", RequestCode.TRANSFER_LEADER, USE, d -> d.request("target", leader(d)))
                         .after(OperatorGenerators::findLeader),

@@ -40,6 +40,7 @@ final class SurveyGenerators {
                 plain("system-topics", RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER),
                 plain("broker-settings", RequestCode.GET_BROKER_CONFIG),
                 plain("broker-figures", RequestCode.GET_BROKER_RUNTIME_INFO),
+                plain("all-quotas", RequestCode.LIST_QUOTAS),
                 plain("console-overview", RequestCode.INSPECT_REPLICA),
                 plain("console-settings", RequestCode.INSPECT_SETTINGS));
     }

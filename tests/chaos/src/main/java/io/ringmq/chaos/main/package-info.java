@@ -1,4 +1,4 @@
-/** The command line behind {@code scripts/chaos}. */
+/** The command lines behind {@code scripts/chaos} and {@code scripts/kubernetes-test}. */
 @NullMarked
 package io.ringmq.chaos.main;
 

@@ -88,6 +88,11 @@ public record Distribution(Path home) {
         return moduleClassPath("client/cli");
     }
 
+    /** The command {@code ringmq backup}. */
+    public String backupCommand() {
+        return moduleClassPath("backup/cli");
+    }
+
     public String nameserver() {
         return moduleClassPath("namesrv");
     }

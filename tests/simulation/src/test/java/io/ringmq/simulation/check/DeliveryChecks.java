@@ -33,7 +33,7 @@ public final class DeliveryChecks {
     public static Check transactions() {
         return new Findings(
                 run -> run.model(TransactionModel.class).forbidden(stored(run), run.model(ClockModel.class)),
-                run -> run.model(TransactionModel.class).missing(stored(run)));
+                run -> run.model(TransactionModel.class).missing(stored(run), run.model(ClockModel.class)));
     }
 
     /** A group consumes every message that no reset skips, again after a reset, and in order if it is ordered. */

@@ -34,7 +34,8 @@ public final class ReplicasEqual implements Check {
                 }
                 Replica other = byIndex.putIfAbsent(status.progress().appliedIndex(), replica);
                 for (Family family : Family.values()) {
-                    if (other != null && checksum(other, family, trimmed) != checksum(replica, family, trimmed)) {
+                    if (other != null
+                            && checksum(other.state(), family, trimmed) != checksum(replica.state(), family, trimmed)) {
                         return other + " and " + replica + " differ in " + family + " at index "
                                 + status.progress().appliedIndex();
                     }
@@ -45,9 +46,9 @@ public final class ReplicasEqual implements Check {
     }
 
     /** Leaves out the index of the log below a physical offset, which each replica trims on its own. */
-    private static long checksum(Replica replica, Family family, long trimmed) {
+    static long checksum(StateStore state, Family family, long trimmed) {
         CRC32 checksum = new CRC32();
-        replica.state().scan(family, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
+        state.scan(family, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
             if (family == Family.QUEUE_INDEX && QueueIndex.firstPhysicalOffset(value) < trimmed) {
                 return true;
             }
@@ -73,6 +74,9 @@ public final class ReplicasEqual implements Check {
                 if (running == null
                         || running.group().status().progress().appliedIndex() < ring.raft.committedIndex()) {
                     return replica + " has not caught up";
+                }
+                if (ring.raft.rejoins(replica.peer) && ring.raft.isRejoining(replica.peer)) {
+                    return replica + " still asks to rejoin";
                 }
             }
         }

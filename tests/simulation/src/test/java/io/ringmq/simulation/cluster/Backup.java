@@ -1,12 +1,17 @@
 package io.ringmq.simulation.cluster;
 
+import io.ringmq.backup.format.BackupId;
+import io.ringmq.backup.format.RestorePoints;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.store.state.MemoryStateStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a ring at one moment, and their restore as docs/how-to/backup.md describes it. */
@@ -18,9 +23,13 @@ public final class Backup {
     private final long index;
     private final long logStart;
     private final MemoryStateStore state;
+    private final SimulatedCluster cluster;
+    private final @Nullable BackupId uploads;
     private final Map<Queue, Long> ends = new HashMap<>();
 
-    private Backup(SimulatedRing ring, Replica source, List<Replica> holders) {
+    private Backup(SimulatedCluster cluster, SimulatedRing ring, Replica source, List<Replica> holders) {
+        this.cluster = cluster;
+        this.uploads = cluster.settings.backup ? cluster.bucket.current(ring) : null;
         this.ring = ring;
         this.holders = holders;
         index = ring.raft.committedIndex();
@@ -28,7 +37,8 @@ public final class Backup {
         state = Replica.copyOf(source.state());
         RingView view = Objects.requireNonNull(source.ring()).view();
         view.topics().forEach(topic -> {
-            for (int id = 0; id < topic.queues(); id++) {
+            // A queue that the topic has lost keeps its messages.
+            for (int id : view.usedQueues(topic.name())) {
                 ends.put(new Queue(topic.name(), id), view.maxOffset(topic.name(), id));
             }
         });
@@ -39,13 +49,13 @@ public final class Backup {
      *
      * @param ofAll whether every node gets the backup back. Otherwise the source is recovered alone
      */
-    public static @Nullable Backup take(SimulatedRing ring, Replica source, boolean ofAll) {
+    public static @Nullable Backup take(SimulatedCluster cluster, SimulatedRing ring, Replica source, boolean ofAll) {
         Ring running = source.ring();
         boolean healthy = running != null
                 && running.group().log().lastIndex() == ring.raft.committedIndex()
                 && !source.isRestored()
                 && ring.hasAllVoters();
-        return healthy ? new Backup(ring, source, ofAll ? ring.replicas : List.of(source)) : null;
+        return healthy ? new Backup(cluster, ring, source, ofAll ? ring.replicas : List.of(source)) : null;
     }
 
     /** Returns the end offset of a queue, or 0 if the backup does not have it. */
@@ -59,9 +69,28 @@ public final class Backup {
                 ring.replicas.stream().filter(replica -> replica.ring() != null).toList();
         running.forEach(Replica::crash);
         ring.replicas.forEach(Replica::empty);
-        holders.forEach(holder -> holder.replaceFiles(Replica.copyOf(state), logStart, true));
+        RestoredState files = fromBucket().orElse(new RestoredState(state, logStart));
+        // The models do not expect messages to return that retention had deleted.
+        long start = Math.max(logStart, files.logStart());
+        holders.forEach(holder -> holder.replaceFiles(Replica.copyOf(files.state()), start, true));
         ring.raft.restore(index, holders.stream().map(holder -> holder.peer).toList());
         whileStopped.run();
         running.forEach(Replica::start);
+    }
+
+    /** Returns the same moment as the bucket has it, if the ring has uploaded it and it has not expired. */
+    private Optional<RestoredState> fromBucket() {
+        try {
+            RestorePoints points = uploads == null ? null : RestorePoints.read(cluster.bucket.store, uploads);
+            if (points == null || points.points().stream().noneMatch(point -> point.lastIndex() >= index)) {
+                return Optional.empty();
+            }
+            Optional<RestoredState> restored =
+                    Optional.ofNullable(RestoredState.at(RestoredState.reader(cluster.bucket, points), ring, index));
+            restored.ifPresent(any -> cluster.trace.event(ring.name + " is downloaded from the bucket"));
+            return restored;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

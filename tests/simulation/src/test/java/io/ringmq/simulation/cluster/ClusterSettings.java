@@ -23,6 +23,12 @@ public final class ClusterSettings {
     /** Whether each replica has a gRPC port. */
     public boolean grpc;
 
+    /** Whether the rings are backed up to the {@link SimulatedBucket}. */
+    public boolean backup;
+
+    /** Whether forced cleaning deletes log that has not been uploaded. */
+    public boolean backupAllowsGaps;
+
     /** The highest feature level of the release with which the nodes start. */
     public int featureLevel = FeatureLevel.LATEST;
 }

@@ -16,6 +16,7 @@ public final class Node {
 
     private final Scheduler scheduler;
     private long clockErrorMs;
+    private boolean clockWasSet;
     private int crashes;
     private int level;
     private boolean inMaintenance;
@@ -72,11 +73,13 @@ public final class Node {
     /** Sets the wall clock forward, or back for a negative error, and returns the correction. */
     public Runnable shiftClock(long errorMs) {
         clockErrorMs += errorMs;
+        clockWasSet = true;
         return () -> clockErrorMs -= errorMs;
     }
 
-    public boolean hasWrongClock() {
-        return clockErrorMs != 0;
+    /** Returns whether the wall clock has ever been wrong. */
+    public boolean clockWasSet() {
+        return clockWasSet;
     }
 
     public long clockErrorMs() {

@@ -54,9 +54,10 @@ import org.jspecify.annotations.Nullable;
 /** One ring on one node: its disks, and the real {@link Ring} while it runs, wired as a broker wires it. */
 public final class Replica {
     private static final long FLUSH_EVERY_MS = 5_000;
+    private static final long SNAPSHOT_EVERY_MS = 7_000;
     private static final long COPY_MS = 500;
     private static final String MAINTENANCE = "maintenance";
-    private static final CommitLogOptions LOG =
+    static final CommitLogOptions LOG =
             CommitLogOptions.defaults().withSegmentBytes(1 << 19).withPreallocateBytes(1 << 16);
 
     public final Node node;
@@ -211,6 +212,11 @@ public final class Replica {
             log.truncatePrefix(state.appliedIndex());
             log.deleteSegmentsBefore(copiedLogStart);
         }
+        if (cluster.settings.backup) {
+            SimulatedSnapshots snapshots = new SimulatedSnapshots(group, state);
+            group.setSnapshots(snapshots);
+            started.every("the snapshot", SNAPSHOT_EVERY_MS, Runnable::run, snapshots::take);
+        }
         introduce(group);
         return group;
     }
@@ -296,7 +302,10 @@ public final class Replica {
                 resources,
                 resources.capacity(),
                 Nameservers.over(List.of(SimulatedCluster.NAMESERVER), transport),
-                Peers.over(transport));
+                Peers.over(transport),
+                cluster.settings.backup
+                        ? cluster.bucket.target(node, started, cluster.settings.backupAllowsGaps)
+                        : null);
     }
 
     private RingSettings settings() {

@@ -33,6 +33,7 @@ public final class SimulatedCluster {
 
     public final ClusterSettings settings;
     public final Scheduler scheduler = new Scheduler();
+    public final SimulatedBucket bucket = new SimulatedBucket(scheduler);
     public final Trace trace;
     public final SimulatedNetwork network;
     public final List<Node> nodes =

@@ -24,6 +24,9 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     private int busyThreads;
     private boolean shutdown;
 
+    /** Whether the queue has tasks that found no free thread, and so depend on the end of another task. */
+    private boolean hasBacklog;
+
     /**
      * Creates an executor.
      *
@@ -46,6 +49,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     }
 
     private void runNext() {
+        hasBacklog = !queue.isEmpty() && (hasBacklog || busyThreads == threads);
         if (busyThreads == threads || queue.isEmpty()) {
             return;
         }
@@ -55,7 +59,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
             queue.remove().run();
         } finally {
             running.pop();
-            if (busyThreads-- == threads && !queue.isEmpty()) {
+            if ((busyThreads-- == threads || hasBacklog) && !queue.isEmpty()) {
                 scheduler.execute(this::runNext);
             }
         }

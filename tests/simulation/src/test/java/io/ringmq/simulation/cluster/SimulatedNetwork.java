@@ -19,6 +19,7 @@ import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.Origin;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.remoting.transport.Timeouts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -223,6 +224,11 @@ public final class SimulatedNetwork {
             server.listener().opened(created.peer);
             open.put(address, created);
             return created;
+        }
+
+        @Override
+        public boolean resolvesTo(String name, InetAddress address) {
+            return name.equals(address.getHostAddress());
         }
 
         @Override

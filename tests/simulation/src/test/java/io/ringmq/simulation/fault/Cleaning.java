@@ -106,7 +106,8 @@ public final class Cleaning {
                             running::oldestPendingOffset,
                             running::trimIndex,
                             () -> {},
-                            running.view()::changedSettings));
+                            running.view()::changedSettings,
+                            running.backup()::hold));
                 }
             }
             if (random.nextInt(4) == 0) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** An operator who changes the settings of running rings, and repeats a change until the rings have it. */
 public final class LiveSettings implements Model {
@@ -26,12 +27,18 @@ public final class LiveSettings implements Model {
     private static final String EXPIRY = "groupExpirySec";
     private static final String AUTO_CREATION = "autoCreateTopicEnable";
 
+    /** Whether a run sends to a topic that some ring lacks. */
+    public static final class PartialTopics {
+        public boolean exist;
+    }
+
     private final SimulatedCluster cluster;
     private final ClientTransport client;
 
     /** The values by the names of the settings. An empty one stands for the nodes' own value. */
     private final Map<String, String> intended = new TreeMap<>();
 
+    private @Nullable SettingsProbe probe;
     private int requests;
 
     public LiveSettings(Simulation simulation) {
@@ -49,10 +56,11 @@ public final class LiveSettings implements Model {
     /** A fault that changes a setting, and changes it back at its end. */
     public static Runnable inject(Simulation simulation, RandomGenerator random) {
         String name = Simulation.oneOf(LiveKey.names(), random);
-        // A producer would recreate a deleted table or compacted topic as an ordinary topic.
-        boolean mayCreate = !simulation.hasFault("recreate-topic");
+        // A producer without a route would create a topic where it is missing, with other queues and attributes.
+        boolean mayCreate = !simulation.hasFault("recreate-topic") && !simulation.model(PartialTopics.class).exist;
         String value = name.equals(AUTO_CREATION) ? String.valueOf(mayCreate) : Simulation.oneOf(values(name), random);
         LiveSettings operator = of(simulation);
+        operator.probe = simulation.shared(SettingsProbe.class, run -> new SettingsProbe(run, () -> operator.requests));
         String before = operator.intended.getOrDefault(name, "");
         operator.set(name, value);
         return () -> {
@@ -122,7 +130,7 @@ public final class LiveSettings implements Model {
 
     @Override
     public Optional<String> violation() {
-        return Optional.empty();
+        return probe == null ? Optional.empty() : probe.model.violation();
     }
 
     @Override

@@ -103,6 +103,18 @@ public final class MachineFaults {
         };
     }
 
+    /** Makes one or all followers of a ring apply slowly or not at all, although they keep in contact with the leader. */
+    public static Runnable slowApply(Simulation simulation, RandomGenerator random) {
+        SimulatedRing ring = Simulation.oneOf(simulation.cluster.rings, random);
+        List<Replica> slow = random.nextBoolean() ? ring.replicas : List.of(Simulation.oneOf(ring.replicas, random));
+        int entries = Simulation.oneOf(List.of(0, 1, 3), random);
+        simulation.cluster.trace.event("as followers, " + slow + " apply " + entries + " entries in each heartbeat");
+        List<Runnable> ends = slow.stream()
+                .map(replica -> ring.raft.slowDown(replica.peer, entries))
+                .toList();
+        return () -> ends.forEach(Runnable::run);
+    }
+
     /** Sets a node's wall clock wrong by up to a second, a minute or a day. */
     public static Runnable wrongClock(Simulation simulation, RandomGenerator random) {
         Node node = Simulation.oneOf(simulation.cluster.nodes, random);

@@ -48,6 +48,7 @@ public final class ManagedGroup {
     private boolean enabled = true;
     private int priorityFactor = 100;
     private int deleting;
+    private int failures;
 
     private ManagedGroup(Simulation simulation, String name) {
         this.name = name;
@@ -139,7 +140,7 @@ public final class ManagedGroup {
 
     private void keepAsIntended() {
         reconcile();
-        cluster.scheduler.after(RETRY_MS, this::keepAsIntended);
+        cluster.scheduler.after(ManagedTopic.pauseMs(failures), this::keepAsIntended);
     }
 
     private void reconcile() {
@@ -158,7 +159,9 @@ public final class ManagedGroup {
                 } else {
                     admin.groups().create(name, options);
                 }
+                failures = 0;
             } catch (AdminException e) {
+                failures++;
                 cluster.trace.event("the operator fails to change " + name + ": " + e.reason());
             }
         } else if (deleting == 0 && leaders.size() == cluster.rings.size()) {

@@ -63,6 +63,7 @@ public final class ManagedTopic implements Restores.Listener {
     private boolean writable = true;
     private @Nullable Boolean deduplicates;
     private boolean acting;
+    private int failures;
     private long moments;
     private Moment backup;
     private List<Moment.Restore> restores = List.of();
@@ -92,6 +93,8 @@ public final class ManagedTopic implements Restores.Listener {
 
     private ManagedTopic start(Simulation simulation) {
         act(this::create);
+        simulation.model(LiveSettings.PartialTopics.class).exist |=
+                kind != Kind.TABLE && rings.size() < cluster.rings.size();
         allRings.forEach(each -> TopicMonitor.of(simulation, name, each).id());
         simulation.model(Restores.class).onRestore(this);
         simulation.model(All.class).topics.add(this);
@@ -222,7 +225,12 @@ public final class ManagedTopic implements Restores.Listener {
 
     private void keepAsIntended() {
         reconcile();
-        cluster.scheduler.after(RETRY_MS, this::keepAsIntended);
+        cluster.scheduler.after(pauseMs(failures), this::keepAsIntended);
+    }
+
+    /** Returns the pause after failures in a row. It grows, because calls that a full budget refuses would stall the run. */
+    static long pauseMs(int failures) {
+        return RETRY_MS << Math.min(failures, 4);
     }
 
     private void reconcile() {
@@ -233,6 +241,7 @@ public final class ManagedTopic implements Restores.Listener {
                 act(wanted ? this::create : this::delete);
             }
         } catch (AdminException e) {
+            failures++;
             cluster.trace.event("the operator fails to change " + name + ": " + e.reason());
         }
     }
@@ -284,6 +293,7 @@ public final class ManagedTopic implements Restores.Listener {
         acting = true;
         try (Admin admin = admin(cluster, rings)) {
             action.accept(admin);
+            failures = 0;
         } finally {
             acting = false;
         }

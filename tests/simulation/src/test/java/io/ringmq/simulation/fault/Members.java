@@ -51,12 +51,17 @@ public final class Members {
         return () -> operator.removed = null;
     }
 
-    /** A fault that destroys the files of a replica whose ring can spare it. The operator removes and adds it. */
+    /**
+     * A fault that destroys the files of a replica whose ring can spare it. Either the replica rejoins by itself, or the
+     * operator removes and adds it.
+     */
     public static Runnable loseDisk(Simulation simulation, RandomGenerator random) {
         SimulatedRing ring = Simulation.oneOf(simulation.cluster.rings, random);
         if (ring.hasAllVoters()) {
             Replica replica = choose(ring, random);
-            simulation.cluster.trace.event(replica + " loses its disk");
+            boolean rejoins = random.nextBoolean();
+            simulation.cluster.trace.event(replica + " loses its disk" + (rejoins ? ", and rejoins by itself" : ""));
+            ring.raft.setRejoins(replica.peer, rejoins);
             replica.empty();
             start(simulation);
         }
@@ -106,7 +111,13 @@ public final class Members {
 
     private void reconcile(SimulatedRing ring, Replica replica) {
         SimulatedRaft.Members members = ring.raft.members();
-        if (replica.equals(removed) || ring.raft.isEmptied(replica.peer)) {
+        if (replica.equals(removed)) {
+            ring.raft.setRejoins(replica.peer, false);
+        }
+        if (ring.raft.rejoins(replica.peer)
+                && (ring.raft.isEmptied(replica.peer) || ring.raft.isRejoining(replica.peer))) {
+            replica.node.upgrade(ring.featureLevel());
+        } else if (replica.equals(removed) || ring.raft.isEmptied(replica.peer)) {
             if (members.contains(replica.peer)) {
                 change(ring, ChangeMembersHeader.REMOVE, replica);
             } else if (!replica.equals(removed)) {

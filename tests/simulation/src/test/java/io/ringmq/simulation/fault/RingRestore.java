@@ -35,7 +35,7 @@ public final class RingRestore {
         SimulatedRing ring = Simulation.oneOf(cluster.rings, random);
         Replica source = Simulation.oneOf(ring.replicas, random);
         boolean ofAll = random.nextInt(3) == 0;
-        Backup backup = Backup.take(ring, source, ofAll);
+        Backup backup = Backup.take(cluster, ring, source, ofAll);
         if (backup == null) {
             return () -> {};
         }

@@ -4,6 +4,7 @@ import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.check.BudgetsAndKeys;
 import io.ringmq.simulation.cluster.Node;
 import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.Resources;
@@ -11,8 +12,10 @@ import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.model.ClockModel;
 import io.ringmq.simulation.model.LimitsModel;
+import io.ringmq.simulation.model.Recount;
 import io.ringmq.simulation.model.Restores;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -49,7 +52,7 @@ public final class SmallBudgets {
                         (diskBytes * random.nextDouble(1, 2)));
             }
         }
-        simulation.model(Restores.class).onRestore(restore -> model.restored());
+        simulation.model(Restores.class).onRestore(restore -> model.restored(restore.ring()));
         keepSampling();
     }
 
@@ -72,11 +75,32 @@ public final class SmallBudgets {
         }
     }
 
+    /** Returns the bytes that must fit into a budget. Eviction spares the latest producer, and the sends of the latest entry. */
+    private static long boundedBytes(Replica leader, Budget budget) {
+        return switch (budget.name()) {
+            case "idempotent producers" ->
+                Recount.producers(BudgetsAndKeys.stored(leader)) > 1 ? budget.usedBytes() : 0;
+            case "remembered sends" -> {
+                List<Integer> sends = Recount.rememberedSends(BudgetsAndKeys.stored(leader));
+                yield sends.size() > 1
+                        ? Recount.SEND_BYTES
+                                * sends.stream().mapToLong(count -> count).sum()
+                        : 0;
+            }
+            // A change of the invisible time is never rejected, and leaves the message's offset in its former batch.
+            case "popped messages" -> budget.usedBytes() - Recount.resolvedPopBytes(BudgetsAndKeys.stored(leader));
+            default -> budget.usedBytes();
+        };
+    }
+
     private void sample(SimulatedRing ring) {
         Replica leader = ring.leader();
         Ring running = leader == null ? null : leader.ring();
         // Earlier feature levels lack some of the bounds.
-        if (running == null || !running.group().isLeader() || cluster.settings.featureLevel < FeatureLevel.LATEST) {
+        if (leader == null
+                || running == null
+                || !running.group().isLeader()
+                || cluster.settings.featureLevel < FeatureLevel.LATEST) {
             return;
         }
         long nowMs = cluster.scheduler.millis();
@@ -87,7 +111,7 @@ public final class SmallBudgets {
                 Limit limit = limits.merge(
                         name, new Limit(budget.limitBytes(), nowMs), (old, now) -> old.bytes == now.bytes ? old : now);
                 boolean stable = nowMs - Math.max(limit.sinceMs, leaderSinceMs) >= STABLE_MS;
-                model.sample(name, budget.usedBytes(), limit.bytes, stable);
+                model.sample(name, boundedBytes(leader, budget), limit.bytes, stable);
             }
         }
     }

@@ -1,14 +1,13 @@
 package io.ringmq.simulation.model;
 
+import static io.ringmq.simulation.model.TransactionModel.ALL_CHECKS_MS;
+import static io.ringmq.simulation.model.TransactionModel.SET_ASIDE;
+
 import java.util.List;
 import java.util.Optional;
 
 /** A transaction that its producer does not decide until an operator resumes it: "Transactions" in docs/guarantees.md. */
 public final class AbandonedModel implements Model {
-    public static final String SET_ASIDE = "TRANS_CHECK_MAX_TIME_TOPIC";
-
-    /** The time of the first check, and the shortest intervals up to the fifteenth. */
-    private static final long ALL_CHECKS_MS = 6_000 + 14 * 5_000;
 
     private final String topic;
     private final String text;
@@ -28,7 +27,7 @@ public final class AbandonedModel implements Model {
         this.retention = retention;
     }
 
-    /** Returns the message in {@link #SET_ASIDE} if it waits for an operator. From then on the checker commits it. */
+    /** Returns the message in {@link TransactionModel#SET_ASIDE} if it waits for an operator. From then on the checker commits it. */
     public Optional<QueueModel.Stored> toResume() {
         Optional<QueueModel.Stored> found =
                 queues.copies(SET_ASIDE, text).stream().findFirst();

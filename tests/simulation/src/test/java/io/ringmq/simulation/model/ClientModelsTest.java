@@ -77,7 +77,7 @@ class ClientModelsTest {
 
     @Test
     void transactionIsSetAsideOnceAndAfterAllItsChecks() {
-        QueueModel.Queue aside = new QueueModel.Queue(AbandonedModel.SET_ASIDE, "ring", 0);
+        QueueModel.Queue aside = new QueueModel.Queue(TransactionModel.SET_ASIDE, "ring", 0);
         Model early = new AbandonedModel("T", "early", 0, queues, new ClockModel(), retention);
         assertViolates(early, () -> queues.read(aside, 0, "early", 75_000), "before its last check");
         Model twice = new AbandonedModel("T", "twice", 0, queues, new ClockModel(), retention);

@@ -46,6 +46,7 @@ public final class LimitsModel {
      * Records the figures of a leader. A budget may exceed its limit by an eighth. One that was already larger may grow
      * by as much under each leader.
      *
+     * @param budget a name that ends with that of the ring
      * @param stable whether this leader has had this limit for longer than a proposal takes
      */
     public void sample(String budget, long usedBytes, long limitBytes, boolean stable) {
@@ -63,8 +64,8 @@ public final class LimitsModel {
     }
 
     /** Records that a restore has brought back what a ring held under earlier limits. */
-    public void restored() {
-        bounds.clear();
+    public void restored(String ring) {
+        bounds.keySet().removeIf(budget -> budget.endsWith(ring));
     }
 
     /** Describes the budgets that were exceeded by more than is allowed. */

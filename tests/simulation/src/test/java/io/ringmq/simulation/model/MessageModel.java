@@ -27,6 +27,7 @@ public final class MessageModel implements Restores.Listener {
     private final Map<String, Map<String, Outcome>> sent = new TreeMap<>();
     private final Map<Subscription, Set<String>> received = new LinkedHashMap<>();
     private final Map<String, Predicate<String>> filters = new HashMap<>();
+    private final Map<String, String> rings = new HashMap<>();
     private final Set<String> skipping = new HashSet<>();
     private final Set<String> deleted = new HashSet<>();
 
@@ -38,6 +39,11 @@ public final class MessageModel implements Restores.Listener {
     /** Records the beginning or the end of a send. */
     public void sent(String topic, String text, Outcome outcome) {
         sentTo(topic).put(text, outcome);
+    }
+
+    /** Records the ring that has a message, so that no other ring's restore excuses its loss. */
+    public void storedIn(String text, String ring) {
+        rings.put(text, ring);
     }
 
     /** Records that a group must receive every message of a topic, and returns the recorder of its deliveries. */
@@ -120,6 +126,7 @@ public final class MessageModel implements Restores.Listener {
         sent.values().stream()
                 .flatMap(topic -> topic.keySet().stream())
                 .filter(text -> !backedUp.contains(text))
+                .filter(text -> rings.getOrDefault(text, restore.ring()).equals(restore.ring()))
                 .forEach(maybeLost::add);
     }
 

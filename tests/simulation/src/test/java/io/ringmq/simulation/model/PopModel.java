@@ -21,6 +21,9 @@ public final class PopModel implements Restores.Listener {
         private long hiddenUntilMs;
         private boolean acknowledged;
 
+        /** The time of the last successful acknowledgement or extension. */
+        private long changedMs;
+
         private Popped(int retries, long requestedMs, long invisibleMs, long receivedMs) {
             this.retries = retries;
             this.requestedMs = requestedMs;
@@ -33,16 +36,20 @@ public final class PopModel implements Restores.Listener {
             hiddenUntilMs = Math.min(hiddenUntilMs, untilMs);
         }
 
-        public void extended(long untilMs) {
+        public void extended(long untilMs, long nowMs) {
             hiddenUntilMs = untilMs;
+            changedMs = nowMs;
         }
 
         /** Records that the ring has decided an acknowledgement, which it must accept while the message is hidden. */
         public void acknowledgedIfHidden(long nowMs) {
-            acknowledged |= nowMs < hiddenUntilMs;
+            if (nowMs < hiddenUntilMs) {
+                acknowledged(nowMs);
+            }
         }
 
-        public void acknowledged() {
+        public void acknowledged(long nowMs) {
+            changedMs = acknowledged ? changedMs : nowMs;
             acknowledged = true;
         }
     }
@@ -52,7 +59,8 @@ public final class PopModel implements Restores.Listener {
     private final Map<String, History> messages = new LinkedHashMap<>();
     private final List<String> invented = new ArrayList<>();
     private final Set<String> acknowledgedInBackup = new HashSet<>();
-    private final Map<String, Long> restoredMs = new HashMap<>();
+    /** The restores that may have brought each message back, if it is in their ring. */
+    private final Map<String, List<Restores.Restore>> restores = new HashMap<>();
 
     /** Records the beginning of the send of a message that the group pops. */
     public void sent(String text, GroupModel.Group group, int maxRetries, long nowMs) {
@@ -80,8 +88,10 @@ public final class PopModel implements Restores.Listener {
     public List<String> forbidden(QueueModel queues, ClockModel clocks) {
         List<String> found = new ArrayList<>(invented);
         messages.forEach((text, history) -> {
-            long resetMs =
-                    Math.min(history.group.firstResetMs(history.sentMs), restoredMs.getOrDefault(text, Restores.NEVER));
+            long resetMs = restores.getOrDefault(text, List.of()).stream()
+                    .filter(restore -> queues.mayBeIn(restore.ring(), history.group.topic, text))
+                    .mapToLong(Restores.Restore::restoreMs)
+                    .reduce(history.group.firstResetMs(history.sentMs), Math::min);
             List<Popped> deliveries = history.deliveries.stream()
                     .filter(popped -> popped.receivedMs < resetMs)
                     .toList();
@@ -96,14 +106,19 @@ public final class PopModel implements Restores.Listener {
                 if (popped.retries > history.maxRetries) {
                     found.add(name + " exceeds the group's retries");
                 }
+                // A restore makes the handles of its backup valid again.
+                boolean isJudged = popped.changedMs < resetMs;
                 for (Popped other : deliveries) {
                     if (other.retries == popped.retries && !other.equals(popped)) {
                         found.add(name + " was made twice");
-                    } else if (other.retries > popped.retries) {
+                    } else if (isJudged && other.retries > popped.retries) {
                         judge(popped, other.receivedMs, clocks, name + " was followed by another", found);
                     }
                 }
-                dead.forEach(letter -> judge(popped, letter.seenMs(), clocks, name + " became a dead letter", found));
+                if (isJudged) {
+                    dead.forEach(
+                            letter -> judge(popped, letter.seenMs(), clocks, name + " became a dead letter", found));
+                }
             }
         });
         return found;
@@ -122,7 +137,8 @@ public final class PopModel implements Restores.Listener {
     public void restored(Restores.Restore restore) {
         messages.keySet().stream()
                 .filter(text -> !acknowledgedInBackup.contains(text))
-                .forEach(text -> restoredMs.putIfAbsent(text, restore.restoreMs()));
+                .forEach(text -> restores.computeIfAbsent(text, absent -> new ArrayList<>())
+                        .add(restore));
     }
 
     private static void judge(Popped popped, long nextMs, ClockModel clocks, String event, List<String> found) {

@@ -81,6 +81,12 @@ public final class QueueModel implements Restores.Listener {
         return copies.getOrDefault(topic, Map.of()).getOrDefault(text, List.of());
     }
 
+    /** Returns whether a message may be in a ring, or was there, because it has not been read only in others. */
+    public boolean mayBeIn(String ring, String topic, String text) {
+        List<Stored> found = copies(topic, text);
+        return found.isEmpty() || found.stream().anyMatch(copy -> copy.queue.ring.equals(ring));
+    }
+
     /** Describes the gaps, and the offsets at which readers have seen different messages. */
     public List<String> forbidden() {
         return forbidden;

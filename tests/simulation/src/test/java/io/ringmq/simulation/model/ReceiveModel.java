@@ -66,7 +66,7 @@ public final class ReceiveModel implements Model {
         private final Receive receive;
         private final long receivedMs = clock.getAsLong();
 
-        /** The message before it in the same queue and response. */
+        /** The message before it in the same queue and batch. */
         private final @Nullable Handle previous;
 
         private final List<Action> uses = new ArrayList<>();
@@ -92,6 +92,11 @@ public final class ReceiveModel implements Model {
         /** Returns whether the message is certain to be in flight, unless its consumer has ended the delivery. */
         private boolean isValid() {
             return clock.getAsLong() < validUntilMs && !(receive.invisibleMs == 0 && mayHaveLeft(this));
+        }
+
+        private boolean followsInBatch(Position earlier) {
+            return previous != null
+                    && (position(previous.delivery).equals(earlier) || previous.followsInBatch(earlier));
         }
 
         private boolean isFirstInFlightAt(long atMs) {
@@ -230,13 +235,21 @@ public final class ReceiveModel implements Model {
         Map<QueueModel.Queue, Handle> previous = new HashMap<>();
         for (Delivery delivery : deliveries) {
             List<Handle> others = List.copyOf(handles.getOrDefault(delivery.text, List.of()));
-            Handle handle = others.stream()
-                    .filter(other -> other.delivery.handle.equals(delivery.handle))
+            List<Handle> held = others.stream()
                     .filter(other -> receive.invisibleMs == 0 && other.receive.consumer.equals(receive.consumer))
+                    .toList();
+            Handle handle = held.stream()
+                    .filter(other -> other.delivery.handle.equals(delivery.handle))
                     .findFirst()
                     .orElse(null);
             if (handle == null) {
-                handle = new Handle(receive, delivery, previous.get(delivery.queue));
+                // A batch that is sent again leaves out the messages whose invisible time the consumer has changed.
+                Handle before = held.stream()
+                        .filter(other -> other.delivery.attempt == delivery.attempt)
+                        .findFirst()
+                        .map(first -> first.previous)
+                        .orElse(previous.get(delivery.queue));
+                handle = new Handle(receive, delivery, before);
                 fresh.add(handle);
                 judge(handle, others, deliveries);
             }
@@ -253,7 +266,8 @@ public final class ReceiveModel implements Model {
             if (other.delivery.handle.equals(handle.delivery.handle)) {
                 forbid(handle, handle + " has the handle of " + other);
             } else if (other.delivery.attempt > handle.delivery.attempt && other.receivedMs > handle.receive.beganMs) {
-                handle.replacedMs = clock.getAsLong();
+                // An ordered message's attempts start over after a shorter batch, so they do not tell which came last.
+                handle.replacedMs = ordered ? handle.replacedMs : clock.getAsLong();
             } else if (other.delivery.attempt < handle.delivery.attempt || other.receivedMs <= handle.receive.beganMs) {
                 replace(other, handle);
             }
@@ -291,6 +305,7 @@ public final class ReceiveModel implements Model {
             Position earlier = new Position(delivery.queue, offset);
             if (settlements.getOrDefault(earlier, 0) == 0
                     && response.stream().map(ReceiveModel::position).noneMatch(earlier::equals)
+                    && !handle.followsInBatch(earlier)
                     && overtakenMs.putIfAbsent(earlier, nowMs) == null) {
                 unexplained.add(new Finding(
                         handle + " has overtaken " + earlier,
@@ -337,12 +352,12 @@ public final class ReceiveModel implements Model {
     }
 
     private boolean isExcused(Handle handle, long untilMs) {
-        return isExcused(handle.delivery.text, untilMs);
+        return isExcused(handle.delivery.text, handle.delivery.queue, untilMs);
     }
 
-    private boolean isExcused(String text, long untilMs) {
+    private boolean isExcused(String text, QueueModel.Queue queue, long untilMs) {
         long sinceMs = ordered ? 0 : sentMs.getOrDefault(text, 0L);
-        return group.firstResetMs(sinceMs) <= untilMs || context.restores.mayHaveLost(sinceMs, untilMs);
+        return group.firstResetMs(sinceMs) <= untilMs || context.restores.mayHaveLost(queue.ring(), sinceMs, untilMs);
     }
 
     /** Returns whether such a dead letter was read, or its origin can no longer be found because a topic was deleted. */
@@ -374,8 +389,8 @@ public final class ReceiveModel implements Model {
     public Optional<String> violation() {
         return first(forbidden)
                 .or(() -> queues.messages(group.deadLetterTopic()).stream()
-                        .filter(dead ->
-                                !dead.equals(deadLetters(dead.text()).get(0)) && !isExcused(dead.text(), dead.seenMs()))
+                        .filter(dead -> !dead.equals(deadLetters(dead.text()).get(0))
+                                && !isExcused(dead.text(), dead.queue(), dead.seenMs()))
                         .map(dead -> dead.text() + " became a dead letter more than once")
                         .findFirst());
     }

@@ -29,7 +29,12 @@ public final class Recount {
             "timed messages",
             "rows",
             "users",
-            "idempotent producers");
+            "quotas",
+            "idempotent producers",
+            "remembered sends");
+
+    /** The size of a row of the table of remembered sends. */
+    public static final long SEND_BYTES = 72;
 
     private static final String RETRY = "%RETRY%";
 
@@ -56,6 +61,13 @@ public final class Recount {
         countRows();
         countUsers();
         countProducers();
+        countRememberedSends();
+        add(
+                "quotas",
+                3_072
+                        * state.of("META").stream()
+                                .filter(entry -> entry.name().startsWith("quota/"))
+                                .count());
         for (Entry lock : state.of("LOCKS")) {
             ByteBuffer key = lock.key();
             int names = 2 * text(key).length() + text(key).length();
@@ -214,6 +226,47 @@ public final class Recount {
                         300 + (owner.hasRemaining() ? 2L * text(owner).length() : 0));
             }
         }
+    }
+
+    /** Returns the bytes that batches of popped messages keep for the messages that have left them. */
+    public static long resolvedPopBytes(StoredState state) {
+        long resolved = 0;
+        for (Entry entry : state.of("POPS")) {
+            if ("QMO".indexOf(entry.key().get()) < 0) {
+                ByteBuffer value = entry.value();
+                if (value.get() == 2) {
+                    var unusedHolder = text(value);
+                }
+                resolved += Long.bitCount(skip(value, 8).getLong());
+            }
+        }
+        return 28 * resolved;
+    }
+
+    /** Returns the number of idempotent producers. */
+    public static long producers(StoredState state) {
+        return state.of("PRODUCERS").stream()
+                .filter(entry -> entry.keyBytes().length == 16)
+                .count();
+    }
+
+    /** The table has a power of two of rows, at least 1,024, and shrinks when seven eighths of it are empty. */
+    private void countRememberedSends() {
+        long sends = rememberedSends(state).stream().mapToLong(count -> count).sum();
+        long rows = Math.max(1_024, Long.highestOneBit(Math.max(1, 2 * sends - 1)));
+        add("remembered sends", SEND_BYTES * rows);
+        allow("remembered sends", SEND_BYTES * Math.max(0, 8 * sends - rows));
+    }
+
+    /** Returns the number of sends of each log entry that is remembered. The last one names the first. */
+    public static List<Integer> rememberedSends(StoredState state) {
+        List<Entry> entries = state.of("SENT");
+        long keptFrom =
+                entries.isEmpty() ? 0 : entries.get(entries.size() - 1).value().getLong(9);
+        return entries.stream()
+                .filter(entry -> entry.key().getLong() >= keptFrom)
+                .map(entry -> entry.value().getInt(17))
+                .toList();
     }
 
     private static long rowBytes(Entry message) {

@@ -68,7 +68,7 @@ public final class RetentionModel {
         return deletedBelow.getOrDefault(ring, 0L);
     }
 
-    /** Records that a replica that lacks a message has led. */
+    /** Records that a replica that lacks a message has led, or that a restore may have taken a retry. */
     public void lost(Loss loss) {
         losses.computeIfAbsent(loss.text, absent -> new ArrayList<>()).add(loss);
     }

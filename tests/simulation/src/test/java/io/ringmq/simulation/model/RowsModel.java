@@ -9,6 +9,7 @@ import java.util.function.IntSupplier;
 
 /** Keys of a compacted topic that get one value each. It outlasts retention, and a tombstone goes in the end. */
 public final class RowsModel implements Model {
+    private final String ring;
     private final RetentionModel retention;
     private final Restores restores;
     private final IntSupplier oldTombstones;
@@ -25,7 +26,8 @@ public final class RowsModel implements Model {
      *
      * @param oldTombstones counts the tombstones that the leader keeps although they have left its log
      */
-    public RowsModel(RetentionModel retention, Restores restores, IntSupplier oldTombstones) {
+    public RowsModel(String ring, RetentionModel retention, Restores restores, IntSupplier oldTombstones) {
+        this.ring = ring;
         this.retention = retention;
         this.restores = restores;
         this.oldTombstones = oldTombstones;
@@ -33,6 +35,11 @@ public final class RowsModel implements Model {
 
     public void acknowledged(String text, long beganMs, long endedMs) {
         owed.put(text, new Interval(beganMs, endedMs));
+    }
+
+    /** Records that the transaction of a value has used up its checks. */
+    public void abandoned(String text) {
+        owed.remove(text);
     }
 
     /** Records that a value was found by a reader that began after the faults. */
@@ -49,7 +56,7 @@ public final class RowsModel implements Model {
     public Optional<String> pending() {
         return owed.entrySet().stream()
                 .filter(sent -> !found.contains(sent.getKey()) && !retention.isLostWhileDelayed(sent.getKey()))
-                .filter(sent -> !restores.mayHaveLost(sent.getValue().beganMs, sent.getValue().endedMs))
+                .filter(sent -> !restores.mayHaveLost(ring, sent.getValue().beganMs, sent.getValue().endedMs))
                 .findFirst()
                 .map(sent -> "the compacted topic lacks " + sent.getKey().strip())
                 .or(() -> Optional.of("the ring keeps tombstones beyond their time")

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the models of retention, budgets and keys find what is wrong, and excuse no more than the manual. */
@@ -44,7 +45,7 @@ class StorageModelsTest {
     @Test
     void onlyForcedCleaningOfADelayLevelLosesARow() {
         AtomicInteger oldTombstones = new AtomicInteger(1);
-        RowsModel rows = new RowsModel(retention, new Restores(), oldTombstones::get);
+        RowsModel rows = new RowsModel("ring", retention, new Restores(), oldTombstones::get);
         rows.acknowledged("value", 0, 1);
         retention.lost(new Loss("value", null, Set.of(), false));
         assertEquals(Optional.of("the compacted topic lacks value"), rows.pending());
@@ -72,11 +73,37 @@ class StorageModelsTest {
     }
 
     @Test
+    void aRingFollowsItsChangedSettings() {
+        Map<String, String> changed = Map.of(
+                "maxMessageBytes",
+                "1024",
+                "maxTransferCountOnMessageInMemory",
+                "3",
+                "autoCreateSubscriptionGroup",
+                "false");
+        List<Consumer<SettingsModel>> wrong = List.of(
+                model -> model.sent(changed, 1_025, true),
+                model -> model.sent(Map.of(), 1_025, false),
+                model -> model.pulled(changed, 4, 400),
+                model -> model.createdTopic(changed, 1),
+                model -> model.usedNewGroup(changed, true));
+        for (Consumer<SettingsModel> history : wrong) {
+            SettingsModel model = new SettingsModel();
+            model.sent(changed, 1_024, true);
+            model.pulled(changed, 3, 300);
+            assertEquals(Optional.empty(), model.violation());
+            history.accept(model);
+            assertTrue(model.violation().isPresent());
+        }
+    }
+
+    @Test
     void aFigureMustEqualTheRecount() {
         put("TIMERS", "D", 108);
         Map<String, Long> figures = new HashMap<>();
         Recount.BUDGETS.forEach(budget -> figures.put(budget, 0L));
         figures.put("offsets", 48L);
+        figures.put("remembered sends", 1_024 * Recount.SEND_BYTES);
         assertEquals(
                 List.of("the budget timed messages has 0 bytes, and a recount 196"),
                 new Recount(state(), 4).differences(figures, false));

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 public final class StoredState {
     /** The keys of META that may outlast the topics and groups of clients: counters, users, and what limits.md says is remembered. */
     private static final Pattern LASTING = Pattern.compile(
-            "(?s)nextTopicId|topicVersion|featureLevel|leaderAddress|changedSettings|ringAge|ringTime|incarnation"
+            "(?s)nextTopicId|topicVersion|featureLevel|leaderAddress|changedSettings|ringAge|ringTime|incarnation|origin"
                     + "|lastEpoch|restoredAt|lastRestore|locks|timers|timerTotals|sentBound|lastProducer|producerBytes|expired.*"
                     + "|(user|groupOrigin|groupEpochs|topicEpochs|lastVersions|formerConsumers|retryFence)/.*");
 

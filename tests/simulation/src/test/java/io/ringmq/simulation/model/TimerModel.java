@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Timed messages and their recalls: "Timed messages" in docs/guarantees.md. */
 public final class TimerModel implements Restores.Listener {
@@ -25,6 +26,7 @@ public final class TimerModel implements Restores.Listener {
         private final long sentMs;
         private final long delayMs;
         private final boolean once;
+        private @Nullable String ring;
         private long acknowledgedMs = -1;
         private boolean maybeRecalled;
         private boolean recalled;
@@ -44,6 +46,10 @@ public final class TimerModel implements Restores.Listener {
         public void sendEnded(boolean acknowledged, long nowMs) {
             inFlight--;
             acknowledgedMs = acknowledged ? nowMs : -1;
+        }
+
+        public void storedIn(String name) {
+            ring = name;
         }
 
         public void recallBegan() {
@@ -170,6 +176,9 @@ public final class TimerModel implements Restores.Listener {
     @Override
     public void restored(Restores.Restore restore) {
         for (Timed timed : messages.values()) {
+            if (timed.ring != null && !timed.ring.equals(restore.ring())) {
+                continue;
+            }
             timed.maybeLost |= timed.acknowledgedMs < 0 || timed.acknowledgedMs >= restore.backupMs();
             timed.recallMaybeLost |= timed.acknowledgedMs >= 0 && timed.inFlight > 0;
             timed.recalled = timed.recalledInBackup;

@@ -25,6 +25,7 @@ import io.ringmq.simulation.model.ClockModel;
 import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.RetentionModel;
+import io.ringmq.simulation.model.TransactionModel;
 import java.util.random.RandomGenerator;
 
 /** A transaction that uses up its checks, and an operator who resumes it again and again until it is committed. */
@@ -52,7 +53,7 @@ public final class AbandonedTransaction implements Workload {
     private AbandonedTransaction(Simulation simulation, RandomGenerator random) {
         cluster = simulation.cluster;
         QueueTail.createTopic(simulation, TOPIC, TopicOptions.none(), random);
-        QueueTail.follow(simulation, AbandonedModel.SET_ASIDE, 1, random);
+        QueueTail.followAbandoned(simulation, random);
         ClockSampler.start(simulation);
         model = simulation
                 .model(Models.class)
@@ -85,7 +86,7 @@ public final class AbandonedTransaction implements Workload {
     private void resume(String address, long offset) {
         PullMessageHeader header = new PullMessageHeader(
                 GroupNames.READERS,
-                AbandonedModel.SET_ASIDE,
+                TransactionModel.SET_ASIDE,
                 0,
                 offset,
                 1,
@@ -103,7 +104,7 @@ public final class AbandonedTransaction implements Workload {
                         String id = MessageIds.encode(message.storeHost(), message.physicalOffset());
                         Command request = Command.request(
                                 RequestCode.RESUME_CHECK_HALF_MESSAGE,
-                                new ResumeCheckHalfMessageHeader(AbandonedModel.SET_ASIDE, id));
+                                new ResumeCheckHalfMessageHeader(TransactionModel.SET_ASIDE, id));
                         operator.invoke(address, request, TIMEOUT_MS);
                     }
                 });

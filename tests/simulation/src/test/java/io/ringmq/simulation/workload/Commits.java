@@ -24,6 +24,7 @@ import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Commits as stock pull consumers make them, with a response, one-way or in a pull, and queries at any replica. */
@@ -43,6 +44,8 @@ public final class Commits implements Workload {
     private long offset;
     private long readOffset;
     private int losses;
+    private long queriedOffset = -1;
+    private boolean wasRestored;
 
     /**
      * The end of the queue after a restore or a deletion, until a query has returned a later offset; otherwise -1. The
@@ -80,6 +83,7 @@ public final class Commits implements Workload {
         lost();
         if (restore.ring().equals(ring.name)) {
             restartOffset = restore.ends().applyAsLong(TOPIC, 0);
+            wasRestored = true;
             readOffset = restartOffset;
             offset = Math.min(offset, restartOffset);
         }
@@ -87,9 +91,17 @@ public final class Commits implements Workload {
 
     /** Records that a commit has reached the leader, unless the ring may ignore it. */
     private void arrived() {
-        if (restartOffset < 0) {
+        if (restartOffset < 0 && !mayLookStale()) {
             model.arrived(offset);
         }
+    }
+
+    /** Returns whether retention has deleted the messages that the group is known to have committed since a restore. */
+    private boolean mayLookStale() {
+        return wasRestored
+                && ring.replicas.stream()
+                        .flatMap(replica -> Stream.ofNullable(replica.ring()))
+                        .anyMatch(running -> running.view().minOffset(TOPIC, 0) >= queriedOffset);
     }
 
     @Override
@@ -169,6 +181,7 @@ public final class Commits implements Workload {
                 }
                 long stored = found ? OffsetResponseHeader.parse(response).offset() : -1;
                 model.queried(stored);
+                queriedOffset = stored;
                 restartOffset = stored > restartOffset ? -1 : restartOffset;
             }
         });

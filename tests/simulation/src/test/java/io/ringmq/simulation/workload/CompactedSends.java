@@ -49,6 +49,7 @@ public final class CompactedSends implements Workload {
     private final ManagedTopic topic;
     private final CompactedModel history;
     private final Producer producer;
+    private final Recovery recovery;
 
     /** The messages that retention has deleted, by the id of the topic. */
     private final Map<Integer, Set<Stored>> deleted = new HashMap<>();
@@ -68,26 +69,32 @@ public final class CompactedSends implements Workload {
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .idempotent(idempotent)
                 .build();
+        recovery = new Recovery(simulation, "sends to " + TOPIC);
+        recovery.repeat(() -> send(random));
         scanLater();
     }
 
     @Override
     public void step(RandomGenerator random) {
         for (int count = random.nextInt(3); count > 0; count--) {
-            String key = Simulation.oneOf(KEYS, random);
-            Kind kind = Simulation.oneOf(List.of(Kind.values()), random);
-            int number = history.beginSend(key, kind);
-            Message message = Message.of(TOPIC, Integer.toString(number)).withKeys(key);
-            producer.sendAsync(
-                            switch (kind) {
-                                case VALUE_WITH_TTL ->
-                                    message.withProperty("TTL_MS", Integer.toString(random.nextInt(1, 2_000)));
-                                case TOMBSTONE -> message.withProperty("TOMBSTONE", "true");
-                                case VALUE -> message;
-                            })
-                    .whenComplete((receipt, failure) ->
-                            history.ended(number, failure == null ? Outcome.ACKNOWLEDGED : Outcome.UNKNOWN));
+            send(random);
         }
+    }
+
+    private void send(RandomGenerator random) {
+        String key = Simulation.oneOf(KEYS, random);
+        Kind kind = Simulation.oneOf(List.of(Kind.values()), random);
+        int number = history.beginSend(key, kind);
+        Message message = Message.of(TOPIC, Integer.toString(number)).withKeys(key);
+        recovery.watch(producer.sendAsync(
+                        switch (kind) {
+                            case VALUE_WITH_TTL ->
+                                message.withProperty("TTL_MS", Integer.toString(random.nextInt(1, 2_000)));
+                            case TOMBSTONE -> message.withProperty("TOMBSTONE", "true");
+                            case VALUE -> message;
+                        }))
+                .whenComplete((receipt, failure) ->
+                        history.ended(number, failure == null ? Outcome.ACKNOWLEDGED : Outcome.UNKNOWN));
     }
 
     private void scanLater() {

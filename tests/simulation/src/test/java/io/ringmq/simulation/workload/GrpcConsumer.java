@@ -308,9 +308,9 @@ final class GrpcConsumer {
                 owner.group.consumed(first.delivery.text(), receivedMs);
             }
             if (popped != null && result == Result.OK && action == Action.ACKNOWLEDGE) {
-                popped.acknowledged();
+                popped.acknowledged(scheduler.millis());
             } else if (popped != null && result == Result.OK && action == Action.CHANGE) {
-                popped.extended(untilMs);
+                popped.extended(untilMs, scheduler.millis());
             }
         }
     }

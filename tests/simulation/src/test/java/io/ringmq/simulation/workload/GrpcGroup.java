@@ -53,7 +53,7 @@ public final class GrpcGroup implements Workload {
                 true,
                 TopicOptions.none().withAttribute("deduplication", "true"),
                 random);
-        grpcSends = new GrpcSends(simulation, topic, true, random);
+        grpcSends = new GrpcSends(simulation, topic, true, remotingSends.isPrioritized(), random);
         group = simulation.model(GroupModel.class).add(topic + "-group", topic);
         // The model of order does not know which offsets a filter skips.
         filter = ordered || random.nextBoolean() ? FILTERS.get(0) : Simulation.oneOf(FILTERS, random);
@@ -91,6 +91,7 @@ public final class GrpcGroup implements Workload {
     private GrpcGroup start(RandomGenerator random, boolean firstPushes, boolean secondPushes) {
         members.add(new GrpcConsumer(this, "consumer-0", firstPushes, random));
         members.add(new GrpcConsumer(this, "consumer-1", secondPushes, random));
+        grpcSends.repeatAfterFaults(() -> sendOverGrpc(random));
         return this;
     }
 
@@ -134,15 +135,17 @@ public final class GrpcGroup implements Workload {
             sent(remotingSends.send(random), "");
         }
         if (random.nextInt(10) == 0) {
-            for (Message message : grpcSends.send(random)) {
-                sent(
-                        message.getBody().toStringUtf8(),
-                        message.getSystemProperties().getTag());
-            }
+            sendOverGrpc(random);
         }
         if (random.nextInt(1_000) == 0) {
             int member = random.nextInt(members.size());
             members.set(member, members.get(member).restart(random.nextBoolean()));
+        }
+    }
+
+    private void sendOverGrpc(RandomGenerator random) {
+        for (Message message : grpcSends.send(random)) {
+            sent(message.getBody().toStringUtf8(), message.getSystemProperties().getTag());
         }
     }
 

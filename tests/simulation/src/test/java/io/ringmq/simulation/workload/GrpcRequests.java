@@ -22,6 +22,7 @@ import io.ringmq.simulation.model.QueueModel;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of requests, and the calls, that several gRPC workloads need. */
 final class GrpcRequests {
@@ -67,18 +68,26 @@ final class GrpcRequests {
     }
 
     /** Sends messages in one attempt, and passes on a result for each. */
-    static void send(GrpcClient client, List<Message> messages, Consumer<List<SendResultEntry>> then) {
+    static void send(
+            GrpcClient client, List<Message> messages, Recovery recovery, Consumer<List<SendResultEntry>> then) {
+        Consumer<@Nullable String> ended = recovery.begin();
         client.unary(
                 MessagingServiceGrpc.getSendMessageMethod(),
                 SendMessageRequest.newBuilder().addAllMessages(messages).build(),
-                response -> then.accept(
-                        response.getEntriesCount() > 0
-                                ? response.getEntriesList()
-                                : Collections.nCopies(
-                                        messages.size(),
-                                        SendResultEntry.newBuilder()
-                                                .setStatus(response.getStatus())
-                                                .build())));
+                response -> {
+                    ended.accept(
+                            isOk(response.getStatus())
+                                    ? null
+                                    : response.getStatus().toString());
+                    then.accept(
+                            response.getEntriesCount() > 0
+                                    ? response.getEntriesList()
+                                    : Collections.nCopies(
+                                            messages.size(),
+                                            SendResultEntry.newBuilder()
+                                                    .setStatus(response.getStatus())
+                                                    .build()));
+                });
     }
 
     /** Passes on the queues of a topic, or none if the call fails. */

@@ -27,6 +27,7 @@ public final class GrpcSends implements Workload {
 
     private final String topic;
     private final boolean once;
+    private final boolean prioritized;
     private final Scheduler scheduler;
     private final MessageModel outcomes;
     private final OrderModel order;
@@ -34,15 +35,17 @@ public final class GrpcSends implements Workload {
     private final Restores restores;
     private final LimitsModel limits;
     private final GrpcClient client;
+    private final Recovery recovery;
 
     /** The message groups with a request in flight, whose order the next request would not keep. */
     private final Set<String> busy = new HashSet<>();
 
     private int sent;
 
-    /** Creates a producer for a topic that exists. */
-    GrpcSends(Simulation simulation, String topic, boolean deduplicated, RandomGenerator random) {
+    /** Creates a producer for a topic that exists. A prioritized topic accepts only messages with a priority. */
+    GrpcSends(Simulation simulation, String topic, boolean deduplicated, boolean prioritized, RandomGenerator random) {
         this.topic = topic;
+        this.prioritized = prioritized;
         once = deduplicated;
         scheduler = simulation.cluster.scheduler;
         outcomes = simulation.model(MessageModel.class);
@@ -50,6 +53,7 @@ public final class GrpcSends implements Workload {
         queues = simulation.model(QueueModel.class);
         restores = simulation.model(Restores.class);
         limits = simulation.model(LimitsModel.class);
+        recovery = new Recovery(simulation, "sends to " + topic + " over gRPC");
         client = new GrpcClient(simulation.cluster, "producer", GrpcRequests.producer(topic), command -> {}, random);
     }
 
@@ -58,7 +62,9 @@ public final class GrpcSends implements Workload {
         boolean deduplicated = random.nextBoolean();
         createTopic(simulation, topic, deduplicated, random);
         GrpcPulls.start(simulation, topic, random);
-        return new GrpcSends(simulation, topic, deduplicated, random);
+        GrpcSends sends = new GrpcSends(simulation, topic, deduplicated, false, random);
+        sends.repeatAfterFaults(() -> sends.send(random));
+        return sends;
     }
 
     static void createTopic(Simulation simulation, String topic, boolean deduplicated, RandomGenerator random) {
@@ -74,6 +80,11 @@ public final class GrpcSends implements Workload {
         }
     }
 
+    /** Demands that sends succeed after the faults, given an action that calls {@link #send}. */
+    void repeatAfterFaults(Runnable send) {
+        recovery.repeat(send);
+    }
+
     /** Begins a request, and returns its messages. */
     List<Message> send(RandomGenerator random) {
         List<Message> messages = new ArrayList<>();
@@ -82,13 +93,13 @@ public final class GrpcSends implements Workload {
         for (int count = random.nextInt(1, 4); count > 0; count--) {
             String text = topic + "-g" + ++sent;
             String key = topic + "-key-" + random.nextInt(4);
-            boolean isFifo = random.nextBoolean() && !busy.contains(key);
+            boolean isFifo = !prioritized && random.nextBoolean() && !busy.contains(key);
             Message.Builder message = GrpcRequests.message(topic, text);
             message.getSystemPropertiesBuilder().setTag(Simulation.oneOf(TAGS, random));
             if (isFifo) {
                 keys.add(key);
                 message.getSystemPropertiesBuilder().setMessageGroup(key);
-            } else if (random.nextBoolean()) {
+            } else if (prioritized || random.nextBoolean()) {
                 message.getSystemPropertiesBuilder().setPriority(random.nextInt(3));
             }
             messages.add(message.build());
@@ -99,7 +110,7 @@ public final class GrpcSends implements Workload {
         long beganMs = scheduler.millis();
         // A small heap shortens the window of deduplication.
         sends.forEach(send -> limits.whenSmall(beganMs + GrpcClient.TIMEOUT_MS, send::mayBeForgotten));
-        GrpcRequests.send(client, messages, results -> {
+        GrpcRequests.send(client, messages, recovery, results -> {
             busy.removeAll(keys);
             for (int i = 0; i < messages.size(); i++) {
                 ended(messages.get(i).getBody().toStringUtf8(), sends.get(i), results.get(i), beganMs);

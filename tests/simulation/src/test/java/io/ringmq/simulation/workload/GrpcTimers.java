@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.RecallMessageRequest;
 import apache.rocketmq.v2.SendResultEntry;
+import io.ringmq.remoting.message.RecallHandle;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.GrpcClient;
@@ -21,6 +22,7 @@ public final class GrpcTimers implements Workload {
     private final TimerModel model;
     private final boolean deduplicated;
     private final GrpcClient client;
+    private final Recovery recovery;
     private int sent;
 
     public GrpcTimers(Simulation simulation, RandomGenerator random) {
@@ -29,13 +31,18 @@ public final class GrpcTimers implements Workload {
         scheduler = simulation.cluster.scheduler;
         model = simulation.model(TimerModel.class);
         client = new GrpcClient(simulation.cluster, "producer", GrpcRequests.producer(TOPIC), command -> {}, random);
+        recovery = new Recovery(simulation, "sends of timed messages over gRPC");
+        recovery.repeat(() -> begin(random));
     }
 
     @Override
     public void step(RandomGenerator random) {
-        if (random.nextInt(4) != 0) {
-            return;
+        if (random.nextInt(4) == 0) {
+            begin(random);
         }
+    }
+
+    private void begin(RandomGenerator random) {
         String text = TOPIC + "-" + ++sent;
         long delayMs = (long) Math.pow(2, random.nextDouble(5, 14.5));
         long dueMs = scheduler.millis() + delayMs;
@@ -47,10 +54,14 @@ public final class GrpcTimers implements Workload {
         boolean recalls = random.nextInt(3) == 0;
         long recallAfterMs = random.nextBoolean() ? random.nextLong(delayMs) : delayMs - random.nextInt(30);
         Timed timed = model.begin(TOPIC, text, TimerModel.Kind.ABSOLUTE, scheduler.millis(), delayMs, deduplicated);
-        GrpcRequests.send(client, List.of(message.build()), results -> {
+        GrpcRequests.send(client, List.of(message.build()), recovery, results -> {
             SendResultEntry result = results.get(0);
             timed.sendEnded(GrpcRequests.isOk(result.getStatus()), scheduler.millis());
-            if (recalls && !result.getRecallHandle().isEmpty()) {
+            if (result.getRecallHandle().isEmpty()) {
+                return;
+            }
+            timed.storedIn(RecallHandle.parse(result.getRecallHandle()).brokerName());
+            if (recalls) {
                 scheduler.after(recallAfterMs, () -> recall(result.getRecallHandle(), timed));
             }
         });

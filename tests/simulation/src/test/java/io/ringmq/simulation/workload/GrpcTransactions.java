@@ -12,6 +12,7 @@ import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.GrpcClient;
 import io.ringmq.simulation.cluster.Scheduler;
+import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.model.TransactionModel;
 import io.ringmq.simulation.model.TransactionModel.End;
 import io.ringmq.simulation.model.TransactionModel.Half;
@@ -26,7 +27,9 @@ import java.util.stream.Stream;
 public final class GrpcTransactions implements Workload {
     private static final String TOPIC = "grpc-transactions";
 
+    private final SimulatedCluster cluster;
     private final Scheduler scheduler;
+    private final Recovery recovery;
     private final TransactionModel model;
     private final RandomGenerator random;
     private final List<GrpcClient> producers;
@@ -37,7 +40,11 @@ public final class GrpcTransactions implements Workload {
 
     public GrpcTransactions(Simulation simulation, RandomGenerator random) {
         GrpcSends.createTopic(simulation, TOPIC, false, random);
-        scheduler = simulation.cluster.scheduler;
+        QueueTail.followAbandoned(simulation, random);
+        cluster = simulation.cluster;
+        scheduler = cluster.scheduler;
+        recovery = new Recovery(simulation, "sends of half messages over gRPC");
+        recovery.repeat(this::begin);
         model = simulation.model(TransactionModel.class);
         this.random = random;
         producers = Stream.of("producer", "producer-1")
@@ -48,18 +55,22 @@ public final class GrpcTransactions implements Workload {
 
     @Override
     public void step(RandomGenerator random) {
-        if (random.nextInt(4) != 0) {
-            return;
+        if (random.nextInt(4) == 0) {
+            begin();
         }
+    }
+
+    private void begin() {
         String text = TOPIC + "-" + halves.size();
         Half half = model.begin(TOPIC, text, scheduler.millis());
         halves.put(text, half);
         Message.Builder message = GrpcRequests.message(TOPIC, text);
         message.getSystemPropertiesBuilder().setMessageType(MessageType.TRANSACTION);
-        GrpcRequests.send(Simulation.oneOf(producers, random), List.of(message.build()), results -> {
+        GrpcRequests.send(Simulation.oneOf(producers, random), List.of(message.build()), recovery, results -> {
             boolean stored = GrpcRequests.isOk(results.get(0).getStatus());
             half.sendEnded(stored, scheduler.millis());
             if (stored) {
+                half.storedIn(Clients.ringIn(cluster, results.get(0).getTransactionId()));
                 scheduler.after(
                         Transactions.pauseMs(random),
                         () -> decide(text, half, results.get(0).getTransactionId()));
@@ -92,7 +103,7 @@ public final class GrpcTransactions implements Workload {
             if (GrpcRequests.isOk(response.getStatus())) {
                 half.confirmed(end);
             } else if (response.getStatus().getCode() == Code.PRECONDITION_FAILED) {
-                half.confirmed(end.opposite());
+                half.rejected(end, scheduler.millis());
             }
         });
     }

@@ -103,6 +103,11 @@ public final class KeyedSends implements Workload {
         }
     }
 
+    /** Returns whether the topic has the type PRIORITY. */
+    boolean isPrioritized() {
+        return prioritized;
+    }
+
     /** Returns whether the topic was created in only one ring. */
     boolean lacksRing() {
         return lacksRing;

@@ -7,7 +7,9 @@ import io.ringmq.simulation.model.TableModel;
 import io.ringmq.simulation.model.TableWrite.Condition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Clients that take, renew, release and abandon locks, and write reports with the lock's version as a fence. */
 public final class Leases implements Workload {
@@ -23,7 +25,13 @@ public final class Leases implements Workload {
         TableModel history = TableClient.audited(simulation, table, List.of(LOCKS.get(0), LOCKS.get(1), REPORT));
         for (String machine : List.of("consumer-0", "consumer-1")) {
             TableClient client = new TableClient(simulation, machine, TABLE, history, TableClient.timeoutMs(random));
-            LOCKS.forEach(lock -> contenders.add(new Contender(client, lock)));
+            Recovery recovery = new Recovery(simulation, "the locks of " + machine);
+            List<Contender> own = LOCKS.stream()
+                    .map(lock -> new Contender(client, lock, recovery))
+                    .toList();
+            contenders.addAll(own);
+            recovery.repeat(() -> simulation.cluster.scheduler.after(
+                    random.nextInt(2_000), () -> Simulation.oneOf(own, random).act(random)));
         }
         Watcher unused = new Watcher(simulation, TABLE, history, "lock/");
     }
@@ -36,6 +44,7 @@ public final class Leases implements Workload {
     private final class Contender {
         private final TableClient client;
         private final String lock;
+        private final Recovery recovery;
 
         /** The version at which this client believes to hold the lock, or 0. */
         private long version;
@@ -43,22 +52,36 @@ public final class Leases implements Workload {
         private boolean waiting;
         private int pausedSteps;
 
-        Contender(TableClient client, String lock) {
+        Contender(TableClient client, String lock, Recovery recovery) {
             this.client = client;
             this.lock = lock;
+            this.recovery = recovery;
         }
 
         void step(RandomGenerator random) {
-            if (waiting || --pausedSteps > 0) {
+            if (!waiting && --pausedSteps <= 0) {
+                pausedSteps = random.nextInt(random.nextInt(5) == 0 ? 80 : 8);
+                act(random);
+            }
+        }
+
+        void act(RandomGenerator random) {
+            if (waiting) {
                 return;
             }
-            pausedSteps = random.nextInt(random.nextInt(5) == 0 ? 80 : 8);
             List<Condition> held = List.of(new Condition(lock, version));
             int choice = version == 0 ? 0 : random.nextInt(6);
             waiting = true;
             if (choice < 2) {
                 long ttlMs = Simulation.oneOf(List.of(1, 300, 2_000, 2_000, 6_000), random);
-                client.write(lock, "holder-" + ++written, ttlMs, held, this::holds);
+                Consumer<@Nullable String> ended = recovery.begin();
+                client.write(lock, "holder-" + ++written, ttlMs, held, taken -> {
+                    // A conflict is no failure. Locks that never expire show as a lack of successes.
+                    if (taken != 0) {
+                        ended.accept(null);
+                    }
+                    holds(taken);
+                });
             } else if (choice < 5) {
                 client.write(REPORT, "report-" + ++written, 0, held, report -> holds(report == 0 ? 0 : version));
             } else {

@@ -34,6 +34,7 @@ import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.Node;
 import io.ringmq.simulation.cluster.Replica;
+import io.ringmq.simulation.cluster.Security;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.model.LookupModel;
@@ -74,7 +75,6 @@ public final class Lookups implements Workload {
     /** The messages that some replica has deleted. Behind one address, a follower lets the leader answer. */
     private final Set<String> deleted = new HashSet<>();
 
-    private boolean clockWasWrong;
     private int sent;
 
     public Lookups(Simulation simulation, RandomGenerator random) {
@@ -93,7 +93,7 @@ public final class Lookups implements Workload {
 
     @Override
     public void step(RandomGenerator unused) {
-        clockWasWrong |= cluster.nodes.stream().anyMatch(Node::hasWrongClock);
+
         int action = random.nextInt(10);
         if (action < 2) {
             send(oneOf(cluster.rings, random));
@@ -153,7 +153,7 @@ public final class Lookups implements Workload {
                                 found(request.code(), response.body())
                                         .map(Lookups::stored)
                                         .toList());
-                    } else if (!clockWasWrong) {
+                    } else if (cluster.nodes.stream().noneMatch(Node::clockWasSet)) {
                         model.searchedByTime(
                                 how,
                                 message.stored,
@@ -163,8 +163,13 @@ public final class Lookups implements Workload {
                 }));
     }
 
-    private static boolean isTemporary(Command response) {
-        return response.code() == ResponseCode.SERVICE_NOT_AVAILABLE || response.code() == ResponseCode.SYSTEM_BUSY;
+    /** Behind one address a follower forwards searches. The leader may not respond, or deny a signature for its time. */
+    private boolean isTemporary(Command response) {
+        boolean forwardingFailed = String.valueOf(response.remark()).startsWith("nobody knows")
+                || Security.blamesClocks(response.remark());
+        return response.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                || response.code() == ResponseCode.SYSTEM_BUSY
+                || (cluster.settings.oneAddress && forwardingFailed);
     }
 
     private static List<Command> queries(Sent message, boolean sinceEnd) {

@@ -46,6 +46,10 @@ public final class MovedTable implements Workload {
         tables.close();
         try (Admin admin = Clients.admin(simulation);
                 Tables later = open()) {
+            // A nameserver that has just started does not know all rings yet.
+            if (admin.rings().size() < simulation.cluster.rings.size()) {
+                return;
+            }
             admin.tables().delete(TABLE);
             admin.tables().create(TABLE, simulation.cluster.rings.get(1).name);
             model.writtenAfterMove(later.table(TABLE).put("key", "value"));

@@ -76,7 +76,7 @@ public final class Pops implements Workload {
             Runnable acknowledge = () -> {
                 // An acknowledgement that fails may have taken effect.
                 group.consumed(delivery.message().text(), receivedMs);
-                consumer.acknowledgeAsync(delivery).thenRun(popped::acknowledged);
+                consumer.acknowledgeAsync(delivery).thenRun(() -> popped.acknowledged(scheduler.millis()));
             };
             switch (random.nextInt(6)) {
                 case 0, 1 -> {}
@@ -93,7 +93,8 @@ public final class Pops implements Workload {
         long invisibleMs = invisibleMs(random);
         long untilMs = scheduler.millis() + invisibleMs;
         popped.extending(untilMs);
-        consumer.extendAsync(delivery, Duration.ofMillis(invisibleMs)).thenRun(() -> popped.extended(untilMs));
+        consumer.extendAsync(delivery, Duration.ofMillis(invisibleMs))
+                .thenRun(() -> popped.extended(untilMs, scheduler.millis()));
         if (random.nextBoolean()) {
             scheduler.after(random.nextLong(invisibleMs), acknowledge);
         }

@@ -32,6 +32,7 @@ public final class PushGroup implements Workload {
     private static final int STEPS_BETWEEN_CHANGES = 100;
     private static final long FIRST_COMMIT_MS = 6_000;
 
+    private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final boolean ordered;
     private final KeyedSends sends;
@@ -48,6 +49,7 @@ public final class PushGroup implements Workload {
     private int joined;
 
     private PushGroup(Simulation simulation, String topic, boolean ordered, RandomGenerator random) {
+        this.simulation = simulation;
         cluster = simulation.cluster;
         this.ordered = ordered;
         sends = new KeyedSends(simulation, topic, KeyedSends.Retries.IDEMPOTENT, true, random);
@@ -90,8 +92,9 @@ public final class PushGroup implements Workload {
         if (switches && random.nextBoolean()) {
             pops = !pops;
             cluster.trace.event(group.name + " switches to " + (pops ? "pop" : "pull"));
-            members.forEach(Runnable::run);
+            List<Runnable> stopped = List.copyOf(members);
             members.clear();
+            stopped.forEach(Runnable::run);
         } else if (members.size() > random.nextInt(1, MAX_MEMBERS)) {
             cluster.trace.event("a member leaves " + group.name);
             members.remove(random.nextInt(members.size())).run();
@@ -142,7 +145,7 @@ public final class PushGroup implements Workload {
             return;
         }
         PushConsumerBuilder builder = PushConsumer.builder()
-                .runtime(cluster.sdk(machine))
+                .runtime(Clients.ofPushConsumer(simulation, machine, group.name))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .group(group.name)
                 .subscribe(group.topic, "*")

@@ -21,6 +21,7 @@ import io.ringmq.simulation.fault.TopicMonitor;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
 import io.ringmq.simulation.model.RetentionModel;
+import io.ringmq.simulation.model.TransactionModel;
 import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,16 @@ public final class QueueTail {
             }
         }
     }
+
+    /** Follows the topic of abandoned transactions, unless another workload does. */
+    static void followAbandoned(Simulation simulation, RandomGenerator random) {
+        Abandoned unused = simulation.shared(Abandoned.class, run -> {
+            follow(run, TransactionModel.SET_ASIDE, 1, random);
+            return new Abandoned();
+        });
+    }
+
+    private record Abandoned() {}
 
     /** Pulls the next messages, and sometimes the last ones again, so that replicas are compared. */
     private void pull() {

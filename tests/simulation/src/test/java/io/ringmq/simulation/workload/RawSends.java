@@ -65,6 +65,7 @@ public final class RawSends implements Workload {
                 .toList();
         List<BatchEntry> entries =
                 texts.stream().map(text -> entry(text, random)).toList();
+        texts.forEach(text -> subscribers.storedIn(text, Clients.ringIn(cluster, replica.toString())));
         long nowMs = cluster.scheduler.millis();
         BatchEntry first = entries.get(0);
         int code = random.nextBoolean() ? RequestCode.SEND_MESSAGE : RequestCode.SEND_MESSAGE_V2;
@@ -95,7 +96,7 @@ public final class RawSends implements Workload {
                 0, StandardCharsets.UTF_8.encode(text), MessageProperties.encode(subscribers.begin(text, properties)));
     }
 
-    static Command request(String topic, int queueId, long nowMs, String properties, String text) {
+    public static Command request(String topic, int queueId, long nowMs, String properties, String text) {
         return Command.request(RequestCode.SEND_MESSAGE_V2, header(topic, queueId, nowMs, properties, false))
                 .withBody(text.getBytes(StandardCharsets.UTF_8));
     }

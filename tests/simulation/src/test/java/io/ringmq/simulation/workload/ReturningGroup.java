@@ -93,7 +93,7 @@ public final class ReturningGroup implements Workload {
 
     private PushConsumer pushConsumer(StartPosition start) {
         return PushConsumer.builder()
-                .runtime(cluster.sdk("consumer-0"))
+                .runtime(Clients.ofPushConsumer(simulation, "consumer-0", group.name))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .group(group.name)
                 .subscribe(TOPIC, "*")
@@ -114,8 +114,7 @@ public final class ReturningGroup implements Workload {
     }
 
     private void pop(SimpleConsumer consumer) {
-        Duration invisible = Duration.ofMillis(random.nextInt(500, 10_000));
-        for (Delivery delivery : consumer.receive(8, invisible, Duration.ZERO)) {
+        for (Delivery delivery : Clients.receive(consumer, 8, random.nextInt(500, 10_000))) {
             if (consume(delivery.message())) {
                 var unused = consumer.acknowledgeAsync(delivery);
             }

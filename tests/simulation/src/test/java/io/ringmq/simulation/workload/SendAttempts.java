@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * earlier attempt lost its response", which the producer's exception does not say.
  */
 final class SendAttempts {
-    private static final Set<Integer> SENDS =
+    static final Set<Integer> SENDS =
             Set.of(RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE);
 
     /** The numbers of the attempts that have not been rejected. */

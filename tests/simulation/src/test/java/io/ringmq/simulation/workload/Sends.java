@@ -58,6 +58,7 @@ public final class Sends implements Workload {
         Predicate<Throwable> isRejection = attempts.begin();
         recovery.watch(producer.sendAsync(message)).whenComplete((receipt, failure) -> {
             if (failure == null) {
+                subscribers.storedIn(text, receipt.queue().brokerName());
                 subscribers.ended(text, Outcome.ACKNOWLEDGED);
             } else {
                 scheduler.execute(

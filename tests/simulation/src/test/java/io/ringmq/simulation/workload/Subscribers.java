@@ -73,6 +73,10 @@ final class Subscribers {
         return properties;
     }
 
+    void storedIn(String text, String ring) {
+        messages.storedIn(text, ring);
+    }
+
     void ended(String text, Outcome outcome) {
         messages.sent(topic, text, outcome);
     }
@@ -94,7 +98,7 @@ final class Subscribers {
             Consumer<String> received = messages.subscribe(receiver, topic);
             messages.filter(receiver, selected);
             PushConsumerBuilder builder = PushConsumer.builder()
-                    .runtime(simulation.cluster.sdk("consumer-" + member))
+                    .runtime(Clients.ofPushConsumer(simulation, "consumer-" + member, group))
                     .nameservers(SimulatedCluster.NAMESERVER)
                     .group(group)
                     .subscribe(topic, filter)

@@ -70,6 +70,9 @@ public final class Timers implements Workload {
         Timed timed = model.begin(TOPIC, text, kind, scheduler.millis(), delayMs, idempotent);
         recovery.watch(producer.sendAsync(message)).whenComplete((receipt, failure) -> {
             timed.sendEnded(failure == null, scheduler.millis());
+            if (failure == null) {
+                timed.storedIn(receipt.queue().brokerName());
+            }
             if (failure == null && recalls && receipt.recallHandle() != null) {
                 scheduler.after(recallAfterMs, () -> recall(receipt, timed));
             }

@@ -53,6 +53,7 @@ final class ToolQueries {
             RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
             RequestCode.LIST_CLIENTS,
             RequestCode.LIST_GROUPS,
+            RequestCode.LIST_QUOTAS,
             RequestCode.LIST_TABLES,
             RequestCode.LIST_TIMERS,
             RequestCode.LIST_TOPICS,
@@ -99,6 +100,7 @@ final class ToolQueries {
                 admin -> admin.groups().previewReset(group, topic, ResetTarget.earliest()),
                 admin -> admin.deadLetters().list(group, true).limit(10).toList(),
                 admin -> admin.messages().byKey(topic, OWN),
+                admin -> admin.quotas().list(),
                 admin -> admin.tables().list(),
                 admin -> admin.tables().describe(topic),
                 admin -> admin.users().list());

@@ -236,15 +236,19 @@ public final class Tools implements Workload {
         Replica leader = ring.leader();
         if (leader != null) {
             withAdminKey(leader.address(), start)
-                    .thenRun(() ->
-                            cluster.scheduler.after(300, () -> ring.replicas.forEach(replica -> digest(replica, id))));
+                    .thenRun(() -> cluster.scheduler.after(
+                            300, () -> ring.replicas.forEach(replica -> digest(replica, id, fromOffset))));
         }
     }
 
-    private void digest(Replica replica, long id) {
+    /** Reads a digest, unless retention has deleted a part of what it covers. The tool reports that as a failure. */
+    private void digest(Replica replica, long id, long fromOffset) {
         withAdminKey(replica.address(), Command.request(RequestCode.GET_DIGEST, new GetDigestHeader(id)))
                 .thenAccept(response -> cluster.scheduler.execute(() -> {
-                    if (isSuccess(response)) {
+                    Ring running = replica.ring();
+                    if (isSuccess(response)
+                            && running != null
+                            && running.group().log().startOffset() <= fromOffset) {
                         ReplicaDigestBody.decode(response.body())
                                 .parts()
                                 .forEach(part -> model.digested(id, replica.toString(), part.name(), part.digest()));

@@ -41,6 +41,7 @@ public final class Transactions implements Workload {
         }
     }
 
+    private final SimulatedCluster cluster;
     private final Scheduler scheduler;
     private final Recovery recovery;
     private final TransactionModel model;
@@ -49,7 +50,9 @@ public final class Transactions implements Workload {
 
     public Transactions(Simulation simulation, RandomGenerator random) {
         QueueTail.manageTopic(simulation, TOPIC, TopicOptions.none(), random);
+        QueueTail.followAbandoned(simulation, random);
         ClockSampler.start(simulation);
+        cluster = simulation.cluster;
         scheduler = simulation.cluster.scheduler;
         recovery = new Recovery(simulation, "sends of half messages");
         recovery.repeat(() -> begin(random));
@@ -79,6 +82,7 @@ public final class Transactions implements Workload {
         recovery.watch(producer.beginAsync(Message.of(TOPIC, text))).whenComplete((transaction, failure) -> {
             local.half.sendEnded(failure == null, scheduler.millis());
             if (failure == null) {
+                local.half.storedIn(Clients.ringIn(cluster, transaction.toString()));
                 scheduler.after(pauseMs(random), () -> decide(transaction, local, random));
             } else {
                 local.decision = Decision.ROLLBACK;
@@ -111,7 +115,7 @@ public final class Transactions implements Workload {
                         half.confirmed(end);
                     } else if (Failures.cause(failure) instanceof TransactionException refusal
                             && refusal.responseCode() == ResponseCode.ILLEGAL_OPERATION) {
-                        half.confirmed(end.opposite());
+                        half.rejected(end, scheduler.millis());
                     }
                 });
     }

@@ -193,6 +193,7 @@ public final class Users implements Workload {
             MessageModel messages = simulation.model(MessageModel.class);
             String text = TOPIC + "-" + ++sent;
             messages.sent(TOPIC, text, Outcome.IN_FLIGHT);
+            messages.storedIn(text, ring.name);
             invoke(
                             RawSends.request(TOPIC, 0, simulation.cluster.scheduler.millis(), "", text),
                             List.of(new Right("Topic:" + TOPIC, List.of("Pub"))))

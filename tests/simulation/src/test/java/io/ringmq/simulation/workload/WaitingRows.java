@@ -18,10 +18,13 @@ import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.Scheduler;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
 import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.simulation.model.RowsModel;
+import io.ringmq.simulation.model.TransactionModel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,10 +51,14 @@ public final class WaitingRows implements Workload {
         SimulatedCluster cluster = simulation.cluster;
         scheduler = cluster.scheduler;
         ring = Simulation.oneOf(cluster.rings, random);
+        simulation.model(LiveSettings.PartialTopics.class).exist = true;
         model = simulation
                 .model(Models.class)
                 .add(new RowsModel(
-                        simulation.model(RetentionModel.class), simulation.model(Restores.class), this::oldTombstones));
+                        ring.name,
+                        simulation.model(RetentionModel.class),
+                        simulation.model(Restores.class),
+                        this::oldTombstones));
         try (Admin admin = Admin.builder()
                 .runtime(cluster.sdk("operator"))
                 .nameservers(SimulatedCluster.NAMESERVER)
@@ -73,6 +80,7 @@ public final class WaitingRows implements Workload {
                 .group(TOPIC + "-group")
                 .checker(open -> Decision.COMMIT)
                 .build();
+        QueueTail.followAbandoned(simulation, random);
         readAfterFaults();
     }
 
@@ -124,6 +132,10 @@ public final class WaitingRows implements Workload {
     }
 
     private void read(Reader reader) {
+        simulation
+                .model(QueueModel.class)
+                .messages(TransactionModel.SET_ASIDE)
+                .forEach(stored -> model.abandoned(stored.text()));
         reader.poll(1_000, Duration.ZERO).forEach(message -> model.found(message.text()));
         scheduler.after(POLL_EVERY_MS, () -> read(reader));
     }

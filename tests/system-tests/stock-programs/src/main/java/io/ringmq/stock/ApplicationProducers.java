@@ -18,7 +18,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * The producers of {@link StockApplications}: a thread for each topic, which sends ten messages a second and does not repeat one that
+ * The producers of {@link StockApplications}: a thread for each topic, which sends a message every {@code pause-ms} (100) and does not repeat one that
  * failed. The id of a message is its topic and its number, such as {@code plain-17}.
  *
  * <pre>
@@ -27,7 +27,7 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
  * ordered       has the key n % 5, whose hash selects the queue
  * transactions  by n % 4: is committed, rolled back, committed when the broker asks, rolled back when it asks
  * delayed       has the option {@code delay-level}; if n is odd and {@code delay-ms} is given, that delay instead
- * poison        one a second, after the first {@code poison} (0) at once
+ * poison        a tenth of that rate, after the first {@code poison} (0) at once
  * </pre>
  *
  * <p>Events: {@code acked} with id and broker; {@code failed} as of {@link Producers}.
@@ -52,14 +52,15 @@ final class ApplicationProducers implements TransactionListener {
         transactional.setTransactionListener(this);
         configureAndStart(transactional);
         int poison = options.number("poison", 0);
-        stream("plain", n -> PAUSE_MS, producer::send);
+        int pauseMs = options.number("pause-ms", PAUSE_MS);
+        stream("plain", n -> pauseMs, producer::send);
         stream(
                 "ordered",
-                n -> PAUSE_MS,
+                n -> pauseMs,
                 message -> producer.send(message, new SelectMessageQueueByHash(), number(message) % KEYS));
-        stream("transactions", n -> PAUSE_MS, message -> transactional.sendMessageInTransaction(message, null));
-        stream("delayed", n -> PAUSE_MS, message -> producer.send(maybeDelay(message)));
-        stream("poison", n -> n < poison ? 0 : 10 * PAUSE_MS, producer::send);
+        stream("transactions", n -> pauseMs, message -> transactional.sendMessageInTransaction(message, null));
+        stream("delayed", n -> pauseMs, message -> producer.send(maybeDelay(message)));
+        stream("poison", n -> n < poison ? 0 : 10 * pauseMs, producer::send);
     }
 
     /** Stops sending. The transactional producer keeps responding to checks. */

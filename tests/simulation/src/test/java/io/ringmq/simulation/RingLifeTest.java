@@ -1,0 +1,397 @@
+package io.ringmq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.step.BrokerNodes;
+import io.ringmq.cli.migrate.step.BrokerTopology;
+import io.ringmq.cli.rings.AddStep;
+import io.ringmq.cli.rings.MovePreview;
+import io.ringmq.cli.rings.RetireStep;
+import io.ringmq.cli.rings.RingDifferences;
+import io.ringmq.cli.rings.Round;
+import io.ringmq.cli.rings.SpreadStep;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.client.admin.AccessRule;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.QuotaLimits;
+import io.ringmq.client.admin.QuotaOwner;
+import io.ringmq.client.admin.UserOptions;
+import io.ringmq.client.consumer.ConsumeOutcome;
+import io.ringmq.client.consumer.PushConsumer;
+import io.ringmq.client.consumer.StartPosition;
+import io.ringmq.client.producer.Message;
+import io.ringmq.client.producer.Producer;
+import io.ringmq.client.producer.SendOptions;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.cluster.MoveEpoch;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.simulation.cluster.ClusterSettings;
+import io.ringmq.simulation.cluster.Node;
+import io.ringmq.simulation.cluster.Security;
+import io.ringmq.simulation.cluster.SimulatedCluster;
+import io.ringmq.simulation.model.MoveModel;
+import io.ringmq.simulation.workload.Moves;
+import io.ringmq.simulation.workload.OrderedTraffic;
+import io.ringmq.simulation.workload.RingTool;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The steps of {@code ringmq cluster} against simulated rings with access control. */
+class RingLifeTest {
+    private static final long WAIT_MS = 300_000;
+    private static final Set<Integer> WRITES = Set.of(
+            RequestCode.AUTH_CREATE_USER,
+            RequestCode.AUTH_CREATE_ACL,
+            RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+            RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+            RequestCode.UPDATE_CONSUMER_OFFSET,
+            RequestCode.SET_QUOTA,
+            RequestCode.UPDATE_BROKER_CONFIG);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1, secured());
+    private final MoveModel model = new MoveModel(true, true);
+    private int writes;
+    private int killedAt = -1;
+    private int killedAfter = Integer.MAX_VALUE;
+    private final RingTool tool = new RingTool(cluster, request -> {
+        if (writes >= killedAfter || request.code() == killedAt) {
+            throw new RingTool.Killed();
+        }
+        boolean takesOver = StandardCharsets.UTF_8
+                .decode(request.body().duplicate())
+                .toString()
+                .startsWith(MoveEpoch.KEY);
+        writes += WRITES.contains(request.code()) && !takesOver ? 1 : 0;
+        return true;
+    });
+
+    private static ClusterSettings secured() {
+        ClusterSettings settings = new ClusterSettings();
+        settings.accessControl = true;
+        return settings;
+    }
+
+    private Admin admin(String... rings) {
+        return Admin.builder()
+                .runtime(cluster.sdk("operator"))
+                .nameservers(SimulatedCluster.NAMESERVER)
+                .rings(List.of(rings))
+                .build();
+    }
+
+    private Producer producer() {
+        return Producer.builder()
+                .runtime(cluster.sdk("producer"))
+                .nameservers(SimulatedCluster.NAMESERVER)
+                .build();
+    }
+
+    private Round retire(long waitMs, String... abandoned) {
+        OperatorChoices choices = new OperatorChoices(Set.of(), Set.of(), Set.of(), Set.of(abandoned), false);
+        return Round.repeat(
+                tool.context,
+                waitMs,
+                new RetireStep(tool.context, choices, RingTool.LIMITS, "ring-0", Set.of())::round);
+    }
+
+    private SpreadStep spread(String topic) {
+        return new SpreadStep(tool.context, OperatorChoices.NONE, RingTool.LIMITS, List.of(topic), Set.of());
+    }
+
+    /** Repeats a command until it ends, and kills it after each write. A run that cleans up first gets further writes. */
+    private void runKilled(Supplier<Round> command) {
+        for (int run = 0; run < 60; run++) {
+            killedAfter = writes + 1 + run / 6;
+            try {
+                Round last = command.get();
+                assertTrue(last.isDone(), last::toString);
+                assertTrue(run > 0);
+                killedAfter = Integer.MAX_VALUE;
+                return;
+            } catch (RingTool.Killed e) {
+                cluster.scheduler.runFor(3_000);
+            }
+        }
+        throw new AssertionError("the command makes no progress");
+    }
+
+    private void assertDelivered(OrderedTraffic traffic) {
+        traffic.end();
+        cluster.scheduler.runUntil(() -> model.pending().isEmpty(), 120_000);
+        assertEquals(Optional.empty(), model.violation());
+        assertEquals(Optional.empty(), model.pending());
+    }
+
+    private List<String> listed() {
+        return BrokerTopology.ofRings(tool.context, List.of()).all().stream()
+                .map(BrokerNodes::name)
+                .toList();
+    }
+
+    private static void assertMentions(List<String> lines, String... texts) {
+        for (String text : texts) {
+            assertTrue(lines.stream().anyMatch(line -> line.contains(text)), () -> text + " is not in " + lines);
+        }
+    }
+
+    @Test
+    void aTopicIsSpreadAndItsFirstRingRetiredByAToolThatIsKilledAfterEachWrite() {
+        OrderedTraffic traffic = new OrderedTraffic(cluster, model);
+        traffic.lag(45_000);
+        cluster.scheduler.runFor(5_000);
+        MovePreview move = spread(OrderedTraffic.TOPIC).preview().moves().get(0);
+        assertEquals(50, move.movedPercent());
+        assertEquals("yes, by group " + OrderedTraffic.GROUP, move.ordered());
+
+        runKilled(() -> Round.repeat(tool.context, WAIT_MS, spread(OrderedTraffic.TOPIC)::round));
+        assertEquals(List.of(), RingDifferences.read(tool.context, Security.KEY));
+        cluster.scheduler.runFor(10_000);
+        Runnable restart = cluster.nodes.get(2).crash();
+        cluster.scheduler.runFor(5_000);
+        runKilled(() -> retire(WAIT_MS));
+        restart.run();
+        assertDelivered(traffic);
+
+        cluster.scheduler.runFor(5_000);
+        assertEquals(List.of("ring-1"), listed(), "the node that was down has learnt of it");
+        cluster.nodes.stream().map(Node::stop).toList().forEach(Runnable::run);
+        cluster.scheduler.runFor(10_000);
+        assertEquals(List.of("ring-1"), listed());
+    }
+
+    @Test
+    void aCommandChangesNothingOnceAnotherHasTakenOver() {
+        OrderedTraffic traffic = new OrderedTraffic(cluster, model);
+        cluster.scheduler.runFor(5_000);
+        SpreadStep later = new SpreadStep(
+                tool.context, OperatorChoices.NONE, RingTool.LIMITS, List.of(OrderedTraffic.TOPIC), Set.of("ring-1"));
+        AtomicInteger topicWrites = new AtomicInteger();
+        // The first write creates the topic in the second ring, and the next one pauses it.
+        RingTool stalled = new RingTool(cluster, request -> {
+            if (request.code() == RequestCode.UPDATE_AND_CREATE_TOPIC_LIST && topicWrites.incrementAndGet() == 2) {
+                assertTrue(Round.repeat(tool.context, WAIT_MS, later::round).isDone());
+            }
+            return true;
+        });
+        SpreadStep earlier = new SpreadStep(
+                stalled.context, OperatorChoices.NONE, RingTool.LIMITS, List.of(OrderedTraffic.TOPIC), Set.of());
+
+        CliException stopped =
+                assertThrows(CliException.class, () -> Round.repeat(stalled.context, WAIT_MS, earlier::round));
+
+        assertEquals(CliException.NOT_YET, stopped.exitCode(), stopped::toString);
+        assertEquals(List.of(), later.preview().moves());
+        assertDelivered(traffic);
+    }
+
+    @Test
+    void aTopicThatAnotherCommandHasPausedReopens() {
+        OrderedTraffic traffic = new OrderedTraffic(cluster, model);
+        traffic.lag(45_000);
+        try (Admin first = admin("ring-0")) {
+            first.topics().create("other");
+        }
+        cluster.scheduler.runFor(5_000);
+        SpreadStep earlier = spread(OrderedTraffic.TOPIC);
+        while (!earlier.round().paused()) {
+            cluster.scheduler.runFor(1_000);
+        }
+        var unused = earlier.round();
+
+        assertTrue(Round.repeat(tool.context, WAIT_MS, spread("other")::round).isDone());
+
+        assertThrows(CliException.class, earlier::round);
+        MovePreview move = spread(OrderedTraffic.TOPIC).preview().moves().get(0);
+        assertFalse(move.paused());
+        assertEquals(Set.of("ring-0"), move.before().keySet());
+        assertDelivered(traffic);
+    }
+
+    @Test
+    void aTopicThatDoesNotDrainReopensWhereItWas() {
+        OrderedTraffic traffic = new OrderedTraffic(cluster, model);
+        traffic.lag(Integer.MAX_VALUE);
+        cluster.scheduler.runFor(5_000);
+        Round last = Round.repeat(tool.context, WAIT_MS, spread(OrderedTraffic.TOPIC)::round);
+        assertMentions(last.refused(), "left on ring-0; it takes messages again");
+        assertEquals(
+                Set.of("ring-0"),
+                spread(OrderedTraffic.TOPIC).preview().moves().get(0).before().keySet());
+        traffic.end();
+        cluster.scheduler.runFor(5_000);
+        traffic.lag(0);
+        assertDelivered(traffic);
+    }
+
+    @Test
+    void aRingIsNotRetiredWhileAnythingWouldBeLeft() {
+        try (Admin first = admin("ring-0");
+                Producer producer = producer()) {
+            first.topics().create("plain");
+            first.tables().create("prices");
+            producer.send(Message.of("plain", "now"));
+            producer.send(Message.of("plain", "later").withDelay(Duration.ofMinutes(3)));
+            assertMentions(retire(WAIT_MS).refused(), "table prices: its keys would be left");
+            assertMentions(spread("prices").preview().refused(), "cannot move");
+            assertEquals(0, writes);
+            first.tables().delete("prices");
+
+            assertMentions(retire(60_000).waiting(), "no group reads the 1 message of plain", "not due yet: 1");
+            assertEquals(
+                    "ring-1",
+                    producer.send(Message.of("plain", "moved")).queue().brokerName());
+            assertFalse(retire(60_000, "nobody").isDone());
+            assertEquals(List.of("ring-0", "ring-1"), listed());
+            assertTrue(retire(WAIT_MS, "nobody").isDone());
+        }
+        RetireStep last = new RetireStep(tool.context, OperatorChoices.NONE, RingTool.LIMITS, "ring-1", Set.of());
+        assertMentions(List.of(assertThrows(CliException.class, last::round).toString()), "is the only ring");
+    }
+
+    @Test
+    void aStoppedGroupHoldsARingBackAndItsOpenDeadLettersMove() {
+        try (Admin first = admin("ring-0");
+                Admin second = admin("ring-1");
+                Producer producer = producer()) {
+            first.topics().create("plain");
+            List.of("a", "b", "handled").forEach(text -> producer.send(Message.of("plain", text)));
+            PushConsumer consumer = PushConsumer.builder()
+                    .runtime(cluster.sdk("consumer-0"))
+                    .nameservers(SimulatedCluster.NAMESERVER)
+                    .group("failing")
+                    .subscribe("plain", "*")
+                    .startAt(StartPosition.EARLIEST)
+                    .maxReconsumeTimes(0)
+                    .listener(message -> ConsumeOutcome.RETRY_LATER)
+                    .start();
+            cluster.scheduler.runFor(10_000);
+            consumer.close();
+            assertMentions(retire(10_000).waiting(), "group failing does not run, and may consume in order");
+            first.deadLetters()
+                    .list("failing")
+                    .filter(letter -> letter.message().text().equals("handled"))
+                    .toList()
+                    .forEach(first.deadLetters()::dismiss);
+            Set<String> open = deadLetters(first);
+            assertEquals(2, open.size());
+
+            killedAt = RequestCode.DISMISS_DEAD_LETTER;
+            assertThrows(RingTool.Killed.class, () -> retire(WAIT_MS, "plain@failing"));
+            killedAt = -1;
+            assertTrue(retire(WAIT_MS, "plain@failing").isDone());
+
+            assertEquals(open, deadLetters(second));
+        }
+    }
+
+    private static Set<String> deadLetters(Admin admin) {
+        return admin.deadLetters()
+                .list("failing")
+                .map(letter -> letter.message().messageId() + " "
+                        + letter.message().topic() + " " + letter.message().text())
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void spreadingPreparesANewRingAndDoesNotCopyItsSuperUser() {
+        try (Admin first = admin("ring-0");
+                Admin second = admin("ring-1")) {
+            first.topics().create("orders");
+            first.groups().create("billing");
+            first.settings().change(Map.of("fileReservedTime", "720"));
+            var unused = first.quotas()
+                    .set(QuotaOwner.group("billing"), QuotaLimits.none().withBytesOut(9_000));
+            second.users()
+                    .create(
+                            "former-admin",
+                            UserOptions.none().withSecret("a former secret").withSuperUser(true));
+
+            assertTrue(
+                    Round.repeat(tool.context, WAIT_MS, spread("orders")::round).isDone());
+
+            assertEquals(List.of(), RingDifferences.read(tool.context, Security.KEY));
+            assertFalse(first.users().list().toString().contains("former-admin"));
+
+            first.settings().change(Map.of("groupExpirySec", "7200"));
+            first.users().change("application", UserOptions.none().withSecret("only in the first ring"));
+            unused = first.quotas()
+                    .set(QuotaOwner.group("billing"), QuotaLimits.none().withBytesOut(8_000));
+            assertTrue(new AddStep(tool.context, "ring-1").round().isDone());
+            assertMentions(
+                    RingDifferences.read(tool.context, Security.KEY),
+                    "differ in the settings groupExpirySec;",
+                    "differ in the secrets of application;",
+                    "differ in the quotas of group billing;");
+        }
+    }
+
+    @Test
+    void differencesAreNamedUntilTheRingGetsTheUsersAndGroups() {
+        try (Admin first = admin("ring-0")) {
+            first.users().create("shop", "s".repeat(128));
+            first.users().setRules("shop", List.of(AccessRule.allow("Topic:orders", AccessRule.Action.PUB)));
+            first.users().setRules("application", List.of(AccessRule.allow("*", AccessRule.Action.PUB)));
+            first.groups().create("billing");
+            first.topics().create("orders");
+            first.settings().change(Map.of("fileReservedTime", "720", "deleteWhen", "3;4", "maxLogBytes", "3GiB"));
+            for (QuotaOwner owner :
+                    List.of(QuotaOwner.user("shop"), QuotaOwner.group("billing"), QuotaOwner.topic("orders"))) {
+                var unused = first.quotas().set(owner, QuotaLimits.none().withMessagesOut(100));
+            }
+        }
+        try (Admin second = admin("ring-1")) {
+            second.users()
+                    .create(
+                            "former-admin",
+                            UserOptions.none().withSecret("a former secret").withSuperUser(true));
+        }
+        assertMentions(
+                RingDifferences.read(tool.context, Security.KEY),
+                "ring-1 lacks the users shop; copy them with 'ringmq cluster add-ring ring-1'",
+                "differ in the rights of application",
+                "ring-1 lacks the groups billing",
+                "ring-1's super users former-admin",
+                "ring-1 lacks the quotas of group billing, user shop; copy them with 'ringmq cluster add-ring ring-1'",
+                "differ in the settings deleteWhen, fileReservedTime, maxLogBytes;",
+                "ring-1 takes no sends to the topics orders");
+
+        runKilled(() -> new AddStep(tool.context, "ring-1").round());
+        runKilled(() -> Round.repeat(tool.context, WAIT_MS, spread("orders")::round));
+        assertEquals(
+                1,
+                RingDifferences.read(tool.context, Security.KEY).size(),
+                "only the rights that both rings have differ");
+        try (Producer shop = Producer.builder()
+                .runtime(cluster.sdk("producer"))
+                .nameservers(SimulatedCluster.NAMESERVER)
+                .credentials(Credentials.of("shop", "s".repeat(128)))
+                .build()) {
+            SendOptions lastQueue = shop.defaultOptions().withSelector((queues, any) -> queues.get(queues.size() - 1));
+            assertEquals(
+                    "ring-1",
+                    shop.send(Message.of("orders", "x"), lastQueue).queue().brokerName());
+        }
+    }
+
+    @Test
+    void aMoveThatIgnoresTheOrderFailsTheSimulation() {
+        Catalog catalog = Catalog.all();
+        OperatorChoices careless =
+                new OperatorChoices(Set.of(), Set.of(OrderedTraffic.TOPIC), Set.of(), Set.of(), false);
+        catalog.workloads().put("careless", (simulation, random) -> new Moves(simulation, random, careless));
+        Result result = Simulation.run(new Plan(1, List.of("careless"), List.of(), Plan.STEPS), catalog);
+        assertTrue(result.failure() != null && result.failure().detail().contains("has overtaken"), result::report);
+    }
+}

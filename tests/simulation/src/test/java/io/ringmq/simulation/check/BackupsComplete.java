@@ -1,0 +1,140 @@
+package io.ringmq.simulation.check;
+
+import io.ringmq.backup.format.BackupId;
+import io.ringmq.backup.format.LogObject;
+import io.ringmq.backup.format.RestorePoints;
+import io.ringmq.broker.ring.Ring;
+import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.server.admin.ReplicaStatusBody;
+import io.ringmq.simulation.Check;
+import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.cluster.Replica;
+import io.ringmq.simulation.cluster.SimulatedBucket;
+import io.ringmq.simulation.cluster.SimulatedCluster;
+import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.store.commitlog.CopiedFrames;
+import io.ringmq.store.commitlog.Frame;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backup of a ring has only committed entries, and keeps its window. Unless gaps are allowed, its restore points
+ * form one period. After the faults it catches up.
+ */
+public final class BackupsComplete implements Check {
+    private final Set<String> compared = new HashSet<>();
+    private final Map<BackupId, Long> dueIndex = new HashMap<>();
+
+    /** For each backup, the index of the last restore point at the times of the checks. */
+    private final Map<BackupId, NavigableMap<Long, Long>> seenPoints = new HashMap<>();
+
+    @Override
+    public @Nullable String violation(Simulation simulation) {
+        return first(simulation, this::violation);
+    }
+
+    @Override
+    public @Nullable String pending(Simulation simulation) {
+        return first(simulation, this::pending);
+    }
+
+    private interface Question {
+        @Nullable
+        String ask(SimulatedCluster cluster, SimulatedRing ring, @Nullable RestorePoints points) throws IOException;
+    }
+
+    private static @Nullable String first(Simulation simulation, Question question) {
+        SimulatedCluster cluster = simulation.cluster;
+        try {
+            for (SimulatedRing ring : cluster.settings.backup ? cluster.rings : List.<SimulatedRing>of()) {
+                BackupId id = cluster.bucket.current(ring);
+                String answer =
+                        question.ask(cluster, ring, id == null ? null : RestorePoints.read(cluster.bucket.store, id));
+                if (answer != null) {
+                    return "the backup of " + ring.name + " " + answer;
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private @Nullable String violation(SimulatedCluster cluster, SimulatedRing ring, @Nullable RestorePoints points)
+            throws IOException {
+        if (points == null) {
+            return null;
+        }
+        for (LogObject object : points.log()) {
+            String name = object.name(points.backup());
+            if (compared.add(name) && !isCommitted(ring, object, cluster.bucket.store.get(name, 0, 1 << 30))) {
+                return "has " + object + ", which differs from the committed entries";
+            }
+        }
+        List<RestorePoints.Period> periods = points.periods();
+        if (periods.size() > 1 && !cluster.settings.backupAllowsGaps) {
+            return "has a gap between " + periods;
+        }
+        return lostPoint(cluster, points.backup(), periods);
+    }
+
+    private static boolean isCommitted(SimulatedRing ring, LogObject object, byte[] content) {
+        long index = object.afterIndex();
+        for (Frame frame : CopiedFrames.entries(ByteBuffer.wrap(content))) {
+            if (frame.index() != ++index
+                    || index > ring.raft.committedIndex()
+                    || !frame.body().equals(ring.raft.entry(index).body())) {
+                return false;
+            }
+        }
+        return index == object.lastIndex();
+    }
+
+    /** A point that was the last one within the window must still be there. Half of it is a margin for the pause between checks. */
+    private @Nullable String lostPoint(SimulatedCluster cluster, BackupId id, List<RestorePoints.Period> periods) {
+        NavigableMap<Long, Long> seen = seenPoints.computeIfAbsent(id, any -> new TreeMap<>());
+        long nowMs = cluster.scheduler.millis();
+        if (!periods.isEmpty()) {
+            long last = periods.get(periods.size() - 1).last().lastIndex();
+            if (seen.isEmpty() || last > seen.lastEntry().getValue()) {
+                seen.put(nowMs, last);
+            }
+        }
+        for (long index :
+                seen.tailMap(nowMs - SimulatedBucket.OPTIONS.windowMs() / 2).values()) {
+            if (periods.stream()
+                    .noneMatch(period -> period.first().lastIndex() <= index
+                            && index <= period.last().lastIndex())) {
+                return "has lost the restore point at index " + index + ", and has " + periods;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String pending(SimulatedCluster cluster, SimulatedRing ring, @Nullable RestorePoints points) {
+        if (points == null) {
+            return ring.featureLevel() < FeatureLevel.LEVEL_4 ? null : "has no leader with an incarnation";
+        }
+        for (Replica replica : ring.replicas) {
+            Ring running = replica.ring();
+            ReplicaStatusBody.BackupView status =
+                    running == null ? null : running.backup().status();
+            if (status != null && status.problem() != null) {
+                return "fails on " + replica + ": " + status.problem();
+            }
+        }
+        long due = dueIndex.computeIfAbsent(points.backup(), any -> ring.raft.committedIndex());
+        return points.points().stream().anyMatch(point -> point.lastIndex() >= due)
+                ? null
+                : "cannot restore entry " + due + ", only " + points.periods();
+    }
+}

@@ -1,0 +1,72 @@
+package io.ringmq.simulation.cluster;
+
+import io.ringmq.backup.format.BackupId;
+import io.ringmq.backup.store.MemoryObjectStore;
+import io.ringmq.backup.store.MemoryObjectStore.Call;
+import io.ringmq.backup.store.ObjectStoreException;
+import io.ringmq.backup.upload.BackupOptions;
+import io.ringmq.broker.ring.Ring;
+import io.ringmq.broker.runtime.BackupTarget;
+import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.state.SharedState;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The object store to which the rings are backed up, and the ways in which nodes fail to reach it. */
+public final class SimulatedBucket {
+    /** The options are as short as a run needs to see snapshots expire. */
+    public static final BackupOptions OPTIONS = new BackupOptions(1_000, 24_000, Map.of());
+
+    private static final long START_DELAY_MS = 3;
+    private static final int MAX_LATE_MS = 20_000;
+
+    /** The objects, which can be read without faults. */
+    public final MemoryObjectStore store;
+
+    private final Scheduler scheduler;
+    private final Map<Node, Trouble> troubles = new HashMap<>();
+
+    private record Trouble(double failingShare, RandomGenerator random) {}
+
+    SimulatedBucket(Scheduler scheduler) {
+        this.scheduler = scheduler;
+        store = new MemoryObjectStore(scheduler::millis);
+    }
+
+    /** Fails a share of a node's requests until the result is run. A failed write may take effect, at once or later. */
+    public Runnable fail(Node node, double share, RandomGenerator random) {
+        troubles.put(node, new Trouble(share, random));
+        return () -> troubles.remove(node);
+    }
+
+    BackupTarget target(Node node, SimulatedProcess process, boolean allowsGaps) {
+        return new BackupTarget(
+                store.through((call, name, effect) -> request(node, call, effect)),
+                task -> process.after(START_DELAY_MS, task),
+                OPTIONS,
+                allowsGaps);
+    }
+
+    private void request(Node node, Call call, Runnable effect) throws ObjectStoreException {
+        Trouble trouble = troubles.get(node);
+        if (trouble != null && trouble.random.nextDouble() < trouble.failingShare) {
+            if (trouble.failingShare < 1 && trouble.random.nextBoolean()) {
+                scheduler.after(trouble.random.nextBoolean() ? 0 : trouble.random.nextInt(MAX_LATE_MS), effect);
+            }
+            throw new ObjectStoreException(ObjectStoreException.Reason.UNAVAILABLE, call + " has timed out", null);
+        }
+    }
+
+    /** Returns the backup that a ring writes to, or null if it has no leader or no incarnation. */
+    public @Nullable BackupId current(SimulatedRing ring) {
+        Replica leader = ring.leader();
+        Ring leading = leader == null || leader.isRestored() ? null : leader.ring();
+        if (leading == null || !leading.group().isLeader()) {
+            return null;
+        }
+        RingHistory history = ((SharedState) leading.view()).history();
+        return history.incarnation() == 0 ? null : new BackupId(ring.name, history.origin(), history.incarnation());
+    }
+}

@@ -1,0 +1,110 @@
+package io.ringmq.simulation.workload;
+
+import io.ringmq.cli.migrate.decision.OperatorChoices;
+import io.ringmq.cli.migrate.step.UnavailableException;
+import io.ringmq.cli.rings.Round;
+import io.ringmq.cli.rings.SpreadStep;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.Workload;
+import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.MoveModel;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Moves an ordered topic with {@code ringmq cluster spread}, which is killed now and then, and may get other rings. */
+public final class Moves implements Workload {
+    /** The faults that may delete messages or the progress of a group. */
+    private static final List<String> LOSING = List.of("group-expiry", "live-settings", "restore", "retention");
+
+    /** The faults that may give a producer a partial route, or keep it from the nameserver. */
+    private static final List<String> REROUTING =
+            List.of("closed-ring", "crash-all", "crash-nameserver", "lost-responses", "partition", "slow-link");
+
+    /** The requests that would undo what other workloads do to their users, groups and quotas in one ring after the other. */
+    private static final Set<Integer> WITHHELD = Set.of(
+            RequestCode.AUTH_CREATE_USER,
+            RequestCode.AUTH_UPDATE_USER,
+            RequestCode.AUTH_DELETE_USER,
+            RequestCode.AUTH_CREATE_ACL,
+            RequestCode.SET_QUOTA,
+            RequestCode.SET_MESSAGE_REQUEST_MODE,
+            RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST);
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final OperatorChoices choices;
+    private final OrderedTraffic traffic;
+    private final RingTool tool;
+    private Set<String> rings;
+    private @Nullable SpreadStep run;
+
+    public Moves(Simulation simulation, RandomGenerator random) {
+        this(simulation, random, OperatorChoices.NONE);
+    }
+
+    public Moves(Simulation simulation, RandomGenerator random, OperatorChoices choices) {
+        this.simulation = simulation;
+        this.random = random;
+        this.choices = choices;
+        boolean keeps = LOSING.stream().noneMatch(simulation::hasFault);
+        MoveModel model = new MoveModel(keeps, keeps && REROUTING.stream().noneMatch(simulation::hasFault));
+        try (Admin admin = Clients.admin(simulation)) {
+            admin.groups().create(OrderedTraffic.GROUP);
+        }
+        traffic = new OrderedTraffic(
+                simulation.cluster, simulation.model(Models.class).add(model));
+        traffic.lag(random.nextInt(30_000, 45_000));
+        tool = new RingTool(simulation.cluster, this::sends);
+        rings = someRings();
+        simulation.cluster.scheduler.after(1_000, this::round);
+    }
+
+    private Set<String> someRings() {
+        List<String> names =
+                simulation.cluster.rings.stream().map(ring -> ring.name).toList();
+        return new TreeSet<>(names.subList(random.nextInt(names.size()), names.size()));
+    }
+
+    private boolean sends(Command request) {
+        int odds = request.code() == RequestCode.UPDATE_AND_CREATE_TOPIC_LIST ? 4 : 1_000;
+        if (simulation.quietSinceMs().isEmpty() && random.nextInt(odds) == 0) {
+            throw new RingTool.Killed();
+        }
+        return !WITHHELD.contains(request.code());
+    }
+
+    @Override
+    public void step(RandomGenerator unused) {}
+
+    private void round() {
+        if (run == null) {
+            simulation.cluster.trace.event("the operator spreads " + OrderedTraffic.TOPIC + " over " + rings);
+            run = new SpreadStep(tool.context, choices, RingTool.LIMITS, List.of(OrderedTraffic.TOPIC), rings);
+        }
+        try {
+            Round round = run.round();
+            if (round.isDone() && simulation.quietSinceMs().isPresent()) {
+                traffic.lag(0);
+                traffic.end();
+                return;
+            }
+            if (!round.refused().isEmpty() && !round.paused()) {
+                throw new CliException(round.refused().get(0));
+            }
+        } catch (UnavailableException e) {
+            simulation.cluster.trace.event("the move is retried: " + e.getMessage());
+        } catch (RingTool.Killed | CliException e) {
+            simulation.cluster.trace.event("the move ends: " + e);
+            rings = random.nextInt(4) == 0 ? someRings() : rings;
+            run = null;
+        }
+        simulation.cluster.scheduler.after(1_000, this::round);
+    }
+}
