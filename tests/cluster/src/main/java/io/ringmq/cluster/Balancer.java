@@ -138,10 +138,18 @@ public final class Balancer {
                 .replace(
                         "/opt/ringmq/one-address/haproxy.lua",
                         shellQuote(home.resolve(SHIPPED).resolve("haproxy.lua")));
-        return withTls(head, spec)
-                + IntStream.range(0, spec.rings())
-                        .mapToObj(ring -> substitute(shipped.substring(ringAt), addresses(spec, ring)))
-                        .collect(Collectors.joining("\n"));
+        String rings = IntStream.range(0, spec.rings())
+                .mapToObj(ring -> substitute(shipped.substring(ringAt), addresses(spec, ring)))
+                .collect(Collectors.joining("\n"));
+        return withTimeouts(withTls(head, spec) + rings, spec);
+    }
+
+    /** Raises the timeouts of the health checks to the election timeout of the cluster, as the manual advises. */
+    private static String withTimeouts(String text, ClusterSpec spec) {
+        String timeoutMs = spec.brokerKeys().get("electionTimeoutMs");
+        return timeoutMs == null
+                ? text
+                : text.replaceAll("(timeout connect|timeout check|check inter) \\d+ms", "$1 " + timeoutMs + "ms");
     }
 
     /** A whole configuration from the shipped file for gRPC clients, on the address of the first ring's balancer. */

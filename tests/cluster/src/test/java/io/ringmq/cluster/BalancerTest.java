@@ -38,6 +38,16 @@ class BalancerTest {
     }
 
     @Test
+    void healthChecksFollowTheElectionTimeout() throws IOException {
+        assertTrue(lines(spec).contains("timeout check 500ms"));
+        List<String> lines = lines(spec.withBrokerKey("electionTimeoutMs", "3000"));
+        assertTrue(
+                lines.containsAll(List.of(
+                        "timeout connect 3000ms", "timeout check 3000ms", "default-server check inter 3000ms fall 1 rise 1")),
+                lines::toString);
+    }
+
+    @Test
     void brokersAdvertiseAndTrustTheBalancer() {
         String config = spec.brokerConfig(1);
         assertTrue(config.contains("ringAddress=ring-0=10.1.0.1:20015;ring-1=10.1.0.1:20025\n"), config);

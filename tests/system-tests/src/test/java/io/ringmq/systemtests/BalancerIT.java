@@ -71,7 +71,7 @@ class BalancerIT {
     @Test
     void rightsAuditAndBornHostHaveTheAddressOfTheClient() throws IOException {
         try (ClusterHarness harness =
-                ClusterHarness.start("balancer", spec -> spec.secured().withOneAddress())) {
+                ClusterHarness.start("balancer", spec -> ClusterHarness.calm(spec.secured().withOneAddress()))) {
             LocalCluster cluster = harness.cluster();
             SecuredCluster secured = new SecuredCluster(cluster);
             cluster.createTopic(TOPIC, 1);

@@ -62,12 +62,15 @@ public final class Readiness {
     @Nullable
     Problem notReadyReason(String ring, boolean requireLeader) {
         LeaderHistory leaders = group.stats().leaders();
+        if (!voter) {
+            // No event reports the founding of a ring. A leader reads too, so that it stays ready when it steps down.
+            readVoters();
+        }
         if (closed || group.candidacy().reasons().contains(STOPPING)) {
             return problem(ring, STOPPING, "the ring is closing");
         } else if (group.isLeader()) {
             return null;
         } else if (!voter) {
-            readVoters(); // no event reports the founding of a ring
             return problem(ring, "no_voter", "this node has no vote");
         } else if (!leaders.expectsLeader()) {
             return problem(ring, "no_leader", "no leader is heard; " + LeaderFields.MAJORITY_NEEDED);
