@@ -385,7 +385,12 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     }
 
     private void holdBack() {
-        if (state.stage() != Stage.HELD_BACK) {
+        if (state.stage() == Stage.HELD_BACK) {
+            return;
+        }
+        if (rejoins) {
+            LOG.warn("Group {}: {} has lost its log, and has no vote until it has rejoined", node.getGroupId(), rule.self());
+        } else {
             LOG.error(
                     "Group {} counts {} among its voters, but this directory is new and its log empty: what it had"
                             + " acknowledged and whom it had voted for is lost. It takes no part until it has been removed:"

@@ -125,7 +125,7 @@ public final class DevMain implements Callable<Integer> {
     /** Waits until the node is ready. Returns false if it is stopped first. */
     private static boolean awaitReady(BrokerProcess broker, ClusterMember self, CountDownLatch stopping)
             throws InterruptedException {
-        LeaderReport report = new LeaderReport(new RaftPeer(self.host(), self.port()));
+        LeaderReport report = new LeaderReport(new RaftPeer(self.host(), self.port()), false);
         for (long waitedMs = 0; !broker.isFoundByClients(); waitedMs += POLL_INTERVAL_MS) {
             if (stopping.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                 return false;

@@ -17,6 +17,7 @@ final class LeaderReport {
     static final long GRACE_MS = 5_000;
 
     private final RaftPeer self;
+    private final boolean rejoins;
     private final Map<String, Seen> rings = new TreeMap<>();
 
     /**
@@ -30,7 +31,8 @@ final class LeaderReport {
 
     private static final Seen UNSEEN = new Seen("", false, -1);
 
-    LeaderReport(RaftPeer self) {
+    LeaderReport(RaftPeer self, boolean rejoins) {
+        this.rejoins = rejoins;
         this.self = self;
     }
 
@@ -64,8 +66,10 @@ final class LeaderReport {
 
     private String waitingFor(RaftStatus status) {
         if (status.role() == RaftRole.HELD_BACK) {
-            return "does without this node, whose disk is new or was lost: raft-admin remove " + self
-                    + ", then raft-admin add " + self;
+            return "does without this node, whose disk is new or was lost: "
+                    + (rejoins
+                            ? "it rejoins by itself once the other nodes have a leader"
+                            : "raft-admin remove " + self + ", then raft-admin add " + self);
         }
         int voters = status.members().size();
         if (voters > 0

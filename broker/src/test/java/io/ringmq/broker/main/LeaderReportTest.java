@@ -17,7 +17,7 @@ class LeaderReportTest {
     private static final String WAITS =
             "r has no leader yet: 2 of its voters [h:1, h:2, h:3] have to run and reach each other";
 
-    private final LeaderReport report = new LeaderReport(SELF);
+    private LeaderReport report = new LeaderReport(SELF, false);
 
     private List<String> update(long nowMs, RaftRole role, @Nullable RaftPeer leader, List<RaftPeer> voters) {
         RaftStatus.Progress progress = new RaftStatus.Progress(1, 1, 1, 1, 1, 0);
@@ -56,6 +56,14 @@ class LeaderReportTest {
                 List.of("r does without this node, whose disk is new or was lost: raft-admin remove h:1, then"
                         + " raft-admin add h:1"),
                 update(LeaderReport.GRACE_MS, RaftRole.HELD_BACK, null, List.of()));
+    }
+
+    @Test
+    void nodeThatRejoinsAsksForNoCommand() {
+        report = new LeaderReport(SELF, true);
+        assertEquals(
+                List.of("r does without this node, whose disk is new or was lost: it rejoins by itself once the other nodes have a leader"),
+                update(0, RaftRole.HELD_BACK, null, List.of()));
     }
 
     @Test
