@@ -1,9 +1,10 @@
 #!/bin/sh
 # Installs RingMQ from the directory that this file is in, or upgrades it; settings and data stay as they are (docs/how-to/install.md).
-#   install.sh                  stops running services gracefully, installs, and starts them again
-#   install.sh --start          starts the services, enables them at boot, and waits until they are ready
-#   install.sh --node FOLDER    installs the node in a folder from ringmq cluster init, and then does what --start does
-#   install.sh --uninstall      removes the program; settings, data and logs stay
+#   install.sh                       stops running services gracefully, installs, and starts them again
+#   install.sh --start               starts the services, enables them at boot, and waits until they are ready
+#   install.sh --node FOLDER         installs the node in a folder from ringmq cluster init, and then does what --start does
+#   install.sh --cluster DIR [USER]  does what --node does on every host of the cluster in DIR, through ssh, as root or with sudo
+#   install.sh --uninstall           removes the program; settings, data and logs stay
 set -eu
 readonly HOME_DIR=/opt/ringmq
 readonly SETTINGS=/etc/ringmq
@@ -20,8 +21,13 @@ main() {
   case "${1:-}" in
     "" | --start | --uninstall | --before-package | --after-package) ;;
     --node) [ $# -eq 2 ] || fail "--node takes one folder that ringmq cluster init wrote, such as n0" ;;
-    --help | -h) sed -n '2,6s/^# *//p' "$0"; exit 0 ;;
-    *) fail "unknown option $1; there are --start, --node and --uninstall" ;;
+    --cluster)
+      [ $# -eq 2 ] || [ $# -eq 3 ] || fail "--cluster takes the folder that ringmq cluster init wrote, and optionally the user for ssh"
+      install_cluster "$2" "${3:-}"
+      return
+      ;;
+    --help | -h) sed -n '2,7s/^# *//p' "$0"; exit 0 ;;
+    *) fail "unknown option $1; there are --start, --node, --cluster and --uninstall" ;;
   esac
   [ "$(id -u)" -eq 0 ] || fail "only root can do this: sudo $0 $*"
   case "${1:-}" in
@@ -34,8 +40,15 @@ main() {
       ;;
     --uninstall) uninstall ;;
     --node)
-      check_node "$2"
-      install_here --start "$2"
+      check_folder "$2"
+      if is_installed "$2"; then
+        echo "this node is installed already; its program and settings stay as they are"
+        want_services
+        start_services
+      else
+        check_no_node
+        install_here --start "$2"
+      fi
       ;;
     *) install_here "${1:-}" "" ;;
   esac
@@ -63,9 +76,62 @@ install_here() {
     echo "Next, copy this node's folder from ringmq cluster init here, then: $HOME_DIR/install.sh --node FOLDER"
 }
 
-check_node() {
+# install_cluster DIR USER: checks all folders, and then installs one node after the other. USER may be empty.
+install_cluster() {
+  [ -d "$here/systemd" ] || fail "--cluster needs the unpacked tarball; with the Debian package, run install.sh --node on each host"
+  case "$(readlink -f "$1")/" in "$here"/*) fail "move $1 out of $here, or every node would get all its keys" ;; esac
+  ls "$1"/*/broker.properties >/dev/null 2>&1 || fail "$1 has no node's folder; name the folder that ringmq cluster init wrote, such as prod"
+  command -v ssh >/dev/null || fail "--cluster needs ssh; install it, or run install.sh --node on each host"
+  for settings in "$1"/*/broker.properties; do
+    check_folder "${settings%/*}"
+    host_of "$settings" >/dev/null
+  done
+  for settings in "$1"/*/broker.properties; do
+    host=$(host_of "$settings")
+    echo "installing ${settings%/*} on $host"
+    install_remote "${settings%/*}" "${2:+$2@}$host" ||
+      fail "${settings%/*} is not installed. 'ssh ${2:+$2@}$host' must log in as root, or as a user whose sudo needs no password. Correct the cause above, and repeat this command"
+  done
+  echo "All nodes run. To check the cluster: ringmq cluster status --timeout 2m"
+}
+
+# Prints the value of a key in a settings file.
+setting() {
+  tr -d '\r' <"$1" | sed -n "s/^[[:space:]]*$2[[:space:]]*=[[:space:]]*//p" | tail -n 1 | sed 's/[[:space:]]*$//'
+}
+
+host_of() {
+  setting "$1" members | tr ',;' '\n\n' | tr -d ' ' | awk -F '[=:]' -v id="$(setting "$1" nodeId)" '$1 == id { print $2 }' |
+    grep -x '[A-Za-z0-9][A-Za-z0-9._-]*' || fail "$1 must have its nodeId in members, on one line, as in members=n0=10.0.0.1:10900"
+}
+
+# install_remote FOLDER DESTINATION: the program and the folder travel as two archives in one connection.
+install_remote() {
+  # shellcheck disable=SC2016 # the host expands them
+  script='work=$(mktemp -d -p /var/tmp); trap "rm -rf $work" EXIT; trap "exit 1" HUP INT PIPE TERM
+    tar -C "$work" -xipf - --no-same-owner
+    [ "$(id -u)" -eq 0 ] || set -- sudo -n
+    "$@" sh "$work/program/install.sh" --node "$work/node"'
+  # shellcheck disable=SC2029 # the script has no quote that could end its own
+  { tar -C "$here" --transform 's,^\.,program,S' -cf - . && tar -C "$1" --transform 's,^\.,node,S' -chf - .; } |
+    ssh -o ConnectTimeout=20 -o ServerAliveInterval=20 -- "$2" "sh -euc '$script'"
+}
+
+check_folder() {
   [ -f "$1/broker.properties" ] || fail "there is no $1/broker.properties; name a node's folder that ringmq cluster init wrote, such as n0"
   [ ! -e "$1/data" ] || fail "this node has already run, and the service would not find its messages in $1/data; start it with: ringmq broker --config $1/broker.properties"
+  for file in "$1"/*; do
+    [ -r "$file" ] || fail "this user cannot read $file"
+  done
+}
+
+# Returns whether this machine has the node of a folder, from the same cluster.
+is_installed() {
+  [ -f "$SETTINGS/broker.properties" ] && [ -f "$HOME_DIR/VERSION" ] && cmp -s "$1/admin.key" "$SETTINGS/admin.key" &&
+    [ "$(setting "$1/broker.properties" nodeId)" = "$(setting "$SETTINGS/broker.properties" nodeId)" ]
+}
+
+check_no_node() {
   if grep -qs '^[[:space:]]*nodeId' "$SETTINGS/broker.properties"; then
     fail "$SETTINGS/broker.properties already describes a node; start that one with --start, or remove the file and that node's data first"
   fi

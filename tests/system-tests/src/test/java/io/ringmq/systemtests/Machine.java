@@ -50,20 +50,21 @@ final class Machine implements AutoCloseable {
         String subnet = "10.216." + ProcessHandle.current().pid() % SUBNETS;
         Machine machine = new Machine(subnet + ".10", true);
         run("docker", "network", "create", "--internal", "--subnet", subnet + ".0/24", machine.name);
-        return machine.boot(machine.name, files);
+        return machine.boot(machine.name, files, "");
     }
 
-    /** Starts a machine on a network that the caller has made, and removes afterwards. */
+    /** Starts a machine on a network that the caller has made, and removes afterwards. It also has ssh and sudo. */
     static Machine join(String network, String address, Path files) {
-        return new Machine(address, false).boot(network, files);
+        return new Machine(address, false).boot(network, files, "openssh-client,openssh-server,sudo");
     }
 
-    private Machine boot(String network, Path files) {
+    private Machine boot(String network, Path files, String packages) {
         Path scripts =
                 Distribution.fromSystemProperty().home().resolve("packaging").resolve("test");
         boolean started = false;
         try {
-            String image = run(scripts.resolve("systemd-image").toString()).strip();
+            String image =
+                    run(scripts.resolve("systemd-image").toString(), packages).strip();
             run(
                     scripts.resolve("start-machine").toString(),
                     name,

@@ -91,21 +91,19 @@ class ManualIT {
     void installationStepsDeliverAMessage() throws IOException {
         String page = Files.readString(HOME.resolve("docs/how-to/install.md"));
         List<String> blocks = find(BLOCK, page);
-        assertEquals(3, blocks.size(), "this test must learn what to do between the blocks");
+        assertEquals(2, blocks.size(), "this test must learn what to do between the blocks");
         List<Machine> nodes = List.of(addMachine(), addMachine(), addMachine());
         Machine operator = addMachine();
-        operator.shell("cd; cp /files/*.tar.gz* .\n" + blocks.get(0));
-        for (int i = 0; i < nodes.size(); i++) {
-            String folder = operator.shell("tar -C ~/prod -cz n" + i + " | base64 -w 0");
-            nodes.get(i)
-                    .shell(String.join(
-                            "\n",
-                            "cd; cp /files/*.tar.gz* .; echo " + folder + " | base64 -d | tar -xz",
-                            "mkdir /etc/ringmq; echo " + SMALL_JVM + " >/etc/ringmq/ringmq.env",
-                            blocks.get(1).replace("--node n0", "--node n" + i),
-                            "rm -r n" + i));
-        }
-        String printed = operator.shell("cd; PATH=$(echo ~/ringmq-*/bin):$PATH\n" + blocks.get(2));
+        allowLogins(operator, nodes);
+        String early =
+                operator.shell("cd; cp /files/*.tar.gz* .\n" + blocks.get(0).strip() + " 2>&1 || true");
+        assertTrue(early.contains("prod/n2 is not installed") && early.contains("password is required"), early);
+        nodes.get(2).shell("echo 'admin ALL=NOPASSWD: ALL' >/etc/sudoers.d/admin");
+        String again = operator.shell("cd; ringmq-*/install.sh --cluster prod");
+        assertTrue(again.contains("installed already") && again.contains("All nodes run"), again);
+        nodes.forEach(node -> assertEquals("", node.shell("find /var/tmp -maxdepth 1 -name 'tmp.*'")));
+        assertTrue(String.join("", blocks).lines().count() <= 8, "the installation takes at most eight commands");
+        String printed = operator.shell("cd; PATH=$(echo ~/ringmq-*/bin):$PATH\n" + blocks.get(1));
         assertTrue(printed.lines().anyMatch("hello"::equals), printed);
         String console = find(CONSOLE, page).get(0);
         String secret = find("secretKey: '(.*)'", operator.shell("cat ~/prod/super-user.yml"))
@@ -122,6 +120,19 @@ class ManualIT {
         assertThrows(IllegalStateException.class, () -> first.shell("ls /etc/ringmq/authority.key"));
         first.shell(
                 "cd /opt/ringmq; ls README.md docs/how-to/install.md docs/reference/configuration.md LICENSE THIRD-PARTY.md runtime/legal");
+    }
+
+    /** The operator logs in as root, but on the last node as a user who may not use sudo yet. */
+    private static void allowLogins(Machine operator, List<Machine> nodes) {
+        String key = operator.shell("""
+                ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
+                (echo StrictHostKeyChecking accept-new; echo Host 10.0.0.3; echo User admin) >~/.ssh/config
+                cat ~/.ssh/id_ed25519.pub""");
+        nodes.forEach(node -> node.shell(String.join(
+                "\n",
+                "useradd -m admin; mkdir -p ~/.ssh ~admin/.ssh /etc/ringmq",
+                "echo '" + key.strip() + "' | tee ~/.ssh/authorized_keys ~admin/.ssh/authorized_keys",
+                "echo " + SMALL_JVM + " >/etc/ringmq/ringmq.env")));
     }
 
     private Machine addMachine() {

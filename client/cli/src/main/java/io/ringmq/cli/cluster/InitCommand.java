@@ -238,8 +238,10 @@ final class InitCommand implements Callable<Integer> {
         }
         output.print(table, "");
         output.line("");
-        output.line("Copy each folder to its host, and start the node there with one of these commands:");
-        output.line("  /opt/ringmq/install.sh --node FOLDER");
+        output.line("To install and start all nodes through ssh, run the tarball's script:");
+        output.line("  install.sh --cluster " + dir);
+        output.line("Or copy each folder to its host, and run one of these commands there:");
+        output.line("  install.sh --node FOLDER");
         output.line("  ringmq broker --config FOLDER/" + NodeSettings.FILE);
         output.line(
                 current
