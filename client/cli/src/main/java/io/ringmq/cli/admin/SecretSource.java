@@ -51,6 +51,7 @@ final class SecretSource {
         }
         if (generate) {
             create(file, user);
+            session.output().note("Wrote the secret to " + file + ".");
         }
         Credentials credentials = Credentials.read(file);
         if (!credentials.accessKey().equals(user)) {

@@ -85,13 +85,22 @@ record ClusterFolder(Path dir) {
 
     /** Throws unless a folder can be created without replacing anything. */
     static void requireNew(Path folder) {
-        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS) && !isEmpty(folder)) {
             throw new CliException(folder + " exists already, and may hold a cluster's keys; choose another name");
         }
         if (!Files.isDirectory(parent(folder))) {
             throw new CliException(
                     "there is no folder " + parent(folder) + " to create " + folder.getFileName() + " in");
         }
+    }
+
+    /** The current directory does not count, because replacing it would strand the operator's shell. */
+    private static boolean isEmpty(Path folder) {
+        String[] names = folder.toFile().list();
+        return names != null
+                && names.length == 0
+                && !Files.isSymbolicLink(folder)
+                && !folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     }
 
     /** Creates a folder with files, which are given by their relative paths. */
@@ -107,7 +116,7 @@ record ClusterFolder(Path dir) {
                             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                     replace(file, each.getValue());
                 }
-                Files.move(staged, folder);
+                Files.move(staged, folder, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 if (Files.exists(staged)) {
                     delete(staged);

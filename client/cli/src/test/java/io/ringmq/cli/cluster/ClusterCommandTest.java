@@ -86,6 +86,14 @@ class ClusterCommandTest {
     }
 
     @Test
+    void anEmptyFolderIsUsed() throws IOException {
+        Files.createDirectory(file(""));
+        succeed(INIT);
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file(""))));
+        assertSettings("n0", "nodeId=n0");
+    }
+
+    @Test
     void theProfileBecomesCurrentOnlyIfNoOtherIs() {
         succeed(INIT);
         String second = succeed("cluster init --nodes localhost --dir other --open --profile test");
