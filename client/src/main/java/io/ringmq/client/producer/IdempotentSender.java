@@ -238,6 +238,10 @@ final class IdempotentSender {
                 replaced = claim;
                 return forgotten ? open((queues, avoided) -> claim.queue()) : first(brokerName);
             }
+            if (code == ResponseCode.NO_PERMISSION && claim.maybeStored().get()) {
+                return CompletableFuture.failedFuture(new SendException(
+                        failure.getMessage() + "; an earlier attempt may have stored the message", code, failure));
+            }
             return CompletableFuture.failedFuture(forgotten ? forgotten(brokerName, failure) : failure);
         }
 

@@ -216,6 +216,18 @@ class IdempotentSendTest {
     }
 
     @Test
+    void aRefusalAfterAnUnknownOutcomeSaysThatTheMessageMayBeStored() throws Exception {
+        CompletableFuture<SendReceipt> sent = start().sendAsync(Message.of("T", "a"));
+        arrived.take().refuse(ResponseCode.SYSTEM_ERROR);
+        arrived.take().refuse(ResponseCode.NO_PERMISSION);
+        SendException failure = assertInstanceOf(
+                SendException.class,
+                assertThrows(RuntimeException.class, sent::join).getCause());
+        assertEquals(ResponseCode.NO_PERMISSION, failure.responseCode());
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("may have stored the message"), failure::toString);
+    }
+
+    @Test
     void attemptsThatStoredNothingDoNotPreventANewId() throws Exception {
         Producer producer = start();
         CompletableFuture<SendReceipt> sent = producer.sendAsync(Message.of("T", "a"));

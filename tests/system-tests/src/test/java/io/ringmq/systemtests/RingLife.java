@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -92,10 +93,11 @@ final class RingLife implements AutoCloseable {
         try (Applications applications = startApplications()) {
             kill("cluster add-ring ring-1", "a user in the second ring", this::hasSecondRingTheUser);
             addRing(applications);
+            shell.ok("topic create imported --type fifo --ring ring-0");
             kill(SPREAD, "a topic in the second ring", () -> topic("ring-1", "plain", any -> true));
             kill(SPREAD, "the new route", () -> topic("ring-1", "ordered", RingLife::isWritable));
-            assertTrue(shell.ok("cluster status").contains("has paused the sends to ordered"));
-            shell.ok(SPREAD);
+            assertTrue(shell.ok("cluster status").contains("has paused the sends to imported, ordered"));
+            spreadDuringAnImport();
             applications.awaitTrafficOn("ring-1");
             kill(RETIRE, "the pause", () -> topic("ring-0", "ordered", RingLife::isPaused));
             kill(RETIRE, "the end of the pause", () -> !topic("ring-1", "ordered", RingLife::isPaused));
@@ -103,6 +105,15 @@ final class RingLife implements AutoCloseable {
             retire(applications);
             check(applications);
         }
+    }
+
+    private void spreadDuringAnImport() {
+        CompletableFuture<CommandRun> imported =
+                CompletableFuture.supplyAsync(() -> shell.run("produce imported --ordering-key k", "1\n2\n3\n"));
+        shell.ok(SPREAD);
+        imported.join().ok();
+        assertEquals("1\n2\n3\n", shell.ok("consume imported"));
+        shell.ok("topic delete imported --yes");
     }
 
     private Applications startApplications() {

@@ -49,15 +49,27 @@ final class InputQueueAssigner {
         if (orderingKey != null) {
             return new Keyed(QueueSelector.byKey(orderingKey));
         }
-        String keys = message.properties().get(PropertyNames.KEYS);
-        if (keys == null) {
+        String key = keyOf(message);
+        if (key == null) {
             return ofRun(run);
         }
-        String key = keys.strip().split(" ", 2)[0];
         if (run == 0) {
             firstHashes.add(key.hashCode());
         }
         return new Keyed(firstHashes.contains(key.hashCode()) ? ofRun(0) : QueueSelector.byKey(key));
+    }
+
+    /** Returns the key within which a message keeps its order, or null if it has none. */
+    static @Nullable String keyOf(Message message) {
+        String keys = message.properties().get(PropertyNames.KEYS);
+        return message.orderingKey() != null || keys == null
+                ? message.orderingKey()
+                : keys.strip().split(" ", 2)[0];
+    }
+
+    /** Lets keys follow the current route. That keeps their order after a pause, which drains the former queues. */
+    void unpin() {
+        pinned.set(null);
     }
 
     private QueueSelector ofRun(long run) {

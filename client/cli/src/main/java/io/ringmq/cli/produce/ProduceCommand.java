@@ -161,7 +161,8 @@ public final class ProduceCommand implements Callable<Integer> {
                     receipts,
                     whole ? "" : arguments.isEmpty() ? "line" : "message",
                     new InputQueueAssigner(session.clock().millis(), isImport()),
-                    new SendWindow(session.clock()::millis, producer.timeout()));
+                    new SendWindow(session.clock()::millis, producer.timeout()),
+                    new PauseBackoff(session.clock(), session.output()::note));
             try {
                 sendAll(in, charset, pipeline, receipts);
             } catch (OutputException e) {

@@ -6,9 +6,12 @@ import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.client.route.ClientException;
+import io.ringmq.remoting.header.LeaderFields;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the messages of one input concurrently in bounded memory, and counts the acknowledged ones. After the first
  * failure it waits for the messages in flight, and throws a {@link CliException} with the position and the count.
- * Not thread-safe.
+ * Messages that a paused topic has refused are sent again, one at a time. Not thread-safe.
  */
 final class SendPipeline {
     static final int MAX_PENDING_BYTES = 4 << 20;
@@ -31,9 +34,11 @@ final class SendPipeline {
     private final String unit;
     private final InputQueueAssigner queues;
     private final SendWindow window;
+    private final Backoff backoff;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private long pendingBytes;
     private long sent;
+    private long resendableUpTo = -1;
 
     /** The largest body size that is known to be accepted; -1 before the first send. */
     private int largestAcceptedBytes = -1;
@@ -43,7 +48,14 @@ final class SendPipeline {
         void stored(long number, SendReceipt receipt);
     }
 
-    private record Pending(long number, int bytes, CompletableFuture<SendReceipt> receipt) {}
+    /** Waits between the attempts of a message whose topic is paused. */
+    interface Backoff {
+        /** Returns whether to make another attempt. */
+        boolean await(boolean first) throws InterruptedException, ExecutionException;
+    }
+
+    private record Pending(
+            long number, int bytes, Message message, QueueSelector selector, CompletableFuture<SendReceipt> receipt) {}
 
     /**
      * Creates a pipeline.
@@ -55,7 +67,9 @@ final class SendPipeline {
             Listener listener,
             String unit,
             InputQueueAssigner queues,
-            SendWindow window) {
+            SendWindow window,
+            Backoff backoff) {
+        this.backoff = backoff;
         this.producer = producer;
         this.listener = listener;
         this.unit = unit;
@@ -85,7 +99,8 @@ final class SendPipeline {
                         .mapToInt(property ->
                                 property.getKey().length() + property.getValue().length())
                         .sum();
-        pending.add(new Pending(number, bytes, producer.apply(message, queues.next(message))));
+        QueueSelector selector = queues.next(message);
+        pending.add(new Pending(number, bytes, message, selector, producer.apply(message, selector)));
         pendingBytes += bytes;
         while (!pending.isEmpty()
                 && (alone || isFull() || pending.element().receipt.isDone())) {
@@ -113,14 +128,14 @@ final class SendPipeline {
 
     private void completeOldest() {
         long number = pending.element().number;
-        Throwable failure = awaitOldest();
+        Throwable failure = awaitOldest(true);
         if (failure == null) {
             return;
         }
         long before = sent;
         long failedAfter = 0;
         while (!pending.isEmpty()) {
-            failedAfter += awaitOldest() == null ? 0 : 1;
+            failedAfter += awaitOldest(false) == null ? 0 : 1;
         }
         String after = sent == before && failedAfter == 0
                 ? ""
@@ -130,10 +145,10 @@ final class SendPipeline {
     }
 
     /** Waits for the oldest send. Returns its failure, or null if the message was stored. */
-    private @Nullable Throwable awaitOldest() {
+    private @Nullable Throwable awaitOldest(boolean resends) {
         Pending oldest = pending.element();
         try {
-            SendReceipt receipt = oldest.receipt.get();
+            SendReceipt receipt = resends ? resendIfPaused(oldest) : oldest.receipt.get();
             removeOldest();
             sent++;
             window.onAcknowledged();
@@ -145,6 +160,55 @@ final class SendPipeline {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException("interrupted", e);
+        }
+    }
+
+    private SendReceipt resendIfPaused(Pending oldest) throws InterruptedException, ExecutionException {
+        CompletableFuture<SendReceipt> attempt = oldest.receipt;
+        for (int resent = 0; ; resent++) {
+            try {
+                return attempt.get();
+            } catch (ExecutionException e) {
+                if (!isPaused(e) || !(resent == 0 ? canResend(oldest) : backoff.await(resent == 1))) {
+                    throw e;
+                }
+            }
+            queues.unpin();
+            attempt = producer.apply(oldest.message, oldest.selector);
+        }
+    }
+
+    private static boolean isPaused(ExecutionException failure) {
+        return String.valueOf(failure.getMessage()).endsWith(LeaderFields.PAUSED);
+    }
+
+    /**
+     * Waits for all messages in flight, and returns whether the refused ones can be sent again in the order of their
+     * keys. That fails if the pause has ended between two messages of one key.
+     */
+    private boolean canResend(Pending oldest) throws InterruptedException {
+        if (oldest.number > resendableUpTo) {
+            Set<String> refusedKeys = new HashSet<>();
+            for (Pending each : pending) {
+                String key = InputQueueAssigner.keyOf(each.message);
+                boolean refused = !mayBeStored(each);
+                if (key != null && refused) {
+                    refusedKeys.add(key);
+                } else if (key != null && refusedKeys.contains(key)) {
+                    return false;
+                }
+            }
+            resendableUpTo = pending.getLast().number;
+        }
+        return true;
+    }
+
+    private static boolean mayBeStored(Pending message) throws InterruptedException {
+        try {
+            message.receipt.get();
+            return true;
+        } catch (ExecutionException e) {
+            return !isPaused(e);
         }
     }
 

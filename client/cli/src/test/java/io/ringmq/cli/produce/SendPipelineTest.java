@@ -10,6 +10,8 @@ import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.message.PropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +36,11 @@ class SendPipelineTest {
             (number, receipt) -> {},
             "line",
             new InputQueueAssigner(7, true),
-            new SendWindow(() -> this.nowMs, TIMEOUT));
+            new SendWindow(() -> this.nowMs, TIMEOUT),
+            first -> --this.pausedAttempts > -1 && this.waits);
+    private final List<String> stored = new ArrayList<>();
+    private int pausedAttempts;
+    private boolean waits = true;
     private List<MessageQueue> route = QUEUES;
     private int inFlight;
     private int maxInFlight;
@@ -45,6 +51,16 @@ class SendPipelineTest {
     /** Acts as the slowest possible broker, which responds only when the sender waits. */
     private CompletableFuture<SendReceipt> send(Message message, QueueSelector selector) {
         MessageQueue queue = selector.select(route, message);
+        if (pausedAttempts > 0) {
+            return new CompletableFuture<>() {
+                @Override
+                public SendReceipt get() throws InterruptedException, ExecutionException {
+                    completeExceptionally(new ClientException("the topic " + LeaderFields.PAUSED, null));
+                    return super.get();
+                }
+            };
+        }
+        stored.add(message.properties().get(PropertyNames.KEYS));
         queues.add(queue.queueId());
         maxInFlight = Math.max(maxInFlight, ++inFlight);
         long sentMs = nowMs;
@@ -165,6 +181,39 @@ class SendPipelineTest {
         assertEquals(
                 "line 2: refused. 1 message was sent before it; of those after it, 5 were sent and 1 failed",
                 assertThrows(CliException.class, sending::drain).getMessage());
+    }
+
+    @Test
+    void refusedMessagesFollowAPauseInOrderAndByTheNewRoute() {
+        sendAll(1, Message.of("t", "x").withKeys("a"));
+        pausedAttempts = 3;
+        List.of("b", "a", "c").forEach(key -> sendAll(1, Message.of("t", "x").withKeys(key)));
+        route = QUEUES.subList(0, 2);
+        sending.drain();
+        assertEquals(List.of("a", "b", "a", "c"), stored);
+        assertEquals(List.of(3, 1, 1, 1), queues);
+        assertEquals(4, sending.sent());
+    }
+
+    @Test
+    void aRefusedMessageIsNotSentAfterALaterOneOfItsKey() {
+        sendAll(1, Message.of("t", "x").withKeys("a"));
+        pausedAttempts = 1;
+        sendAll(1, Message.of("t", "x").withKeys("a"));
+        pausedAttempts = 0;
+        sendAll(1, Message.of("t", "x").withKeys("a"));
+        assertTrue(
+                String.valueOf(assertThrows(CliException.class, sending::drain).getMessage())
+                        .startsWith("line 2: the topic is paused"));
+        assertEquals(2, stored.size());
+    }
+
+    @Test
+    void aPauseThatDoesNotEndFailsTheInput() {
+        pausedAttempts = 100;
+        waits = false;
+        assertThrows(CliException.class, () -> sendAll(1, Message.of("t", "x")));
+        assertEquals(List.of(), stored);
     }
 
     @Test
