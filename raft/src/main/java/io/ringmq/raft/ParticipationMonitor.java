@@ -389,7 +389,10 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
             return;
         }
         if (rejoins) {
-            LOG.warn("Group {}: {} has lost its log, and has no vote until it has rejoined", node.getGroupId(), rule.self());
+            LOG.warn(
+                    "Group {}: {} has lost its log, and has no vote until it has rejoined",
+                    node.getGroupId(),
+                    rule.self());
         } else {
             LOG.error(
                     "Group {} counts {} among its voters, but this directory is new and its log empty: what it had"

@@ -269,7 +269,9 @@ public final class BrokerMain implements Callable<Integer> {
             throws InterruptedException {
         System.out.println("broker " + node.nodeId() + " ready");
         ClusterMember self = node.self();
-        LeaderReport report = new LeaderReport(new RaftPeer(self.host(), self.port()), node.bootstrap().rejoinVolume().isPresent());
+        LeaderReport report = new LeaderReport(
+                new RaftPeer(self.host(), self.port()),
+                node.bootstrap().rejoinVolume().isPresent());
         do {
             report.update(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), broker.status())
                     .forEach(System.out::println);

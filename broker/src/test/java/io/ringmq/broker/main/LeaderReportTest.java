@@ -62,7 +62,8 @@ class LeaderReportTest {
     void nodeThatRejoinsAsksForNoCommand() {
         report = new LeaderReport(SELF, true);
         assertEquals(
-                List.of("r does without this node, whose disk is new or was lost: it rejoins by itself once the other nodes have a leader"),
+                List.of(
+                        "r does without this node, whose disk is new or was lost: it rejoins by itself once the other nodes have a leader"),
                 update(0, RaftRole.HELD_BACK, null, List.of()));
     }
 

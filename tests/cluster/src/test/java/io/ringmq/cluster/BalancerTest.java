@@ -43,7 +43,9 @@ class BalancerTest {
         List<String> lines = lines(spec.withBrokerKey("electionTimeoutMs", "3000"));
         assertTrue(
                 lines.containsAll(List.of(
-                        "timeout connect 3000ms", "timeout check 3000ms", "default-server check inter 3000ms fall 1 rise 1")),
+                        "timeout connect 3000ms",
+                        "timeout check 3000ms",
+                        "default-server check inter 3000ms fall 1 rise 1")),
                 lines::toString);
     }
 

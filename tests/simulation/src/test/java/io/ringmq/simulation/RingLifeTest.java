@@ -26,7 +26,9 @@ import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.SendOptions;
+import io.ringmq.client.reader.Reader;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.cluster.MoveEpoch;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.simulation.cluster.ClusterSettings;
@@ -46,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The steps of {@code ringmq cluster} against simulated rings with access control. */
@@ -278,7 +281,7 @@ class RingLifeTest {
                     .start();
             cluster.scheduler.runFor(10_000);
             consumer.close();
-            assertMentions(retire(10_000).waiting(), "group failing does not run, and may consume in order");
+            assertMentions(retire(10_000).waiting(), "group failing may consume in order: it is stopped");
             first.deadLetters()
                     .list("failing")
                     .filter(letter -> letter.message().text().equals("handled"))
@@ -293,6 +296,37 @@ class RingLifeTest {
             assertTrue(retire(WAIT_MS, "plain@failing").isDone());
 
             assertEquals(open, deadLetters(second));
+        }
+    }
+
+    @Test
+    void aReaderThatLagsLetsAnOrderedTopicMove() {
+        try (Admin first = admin("ring-0");
+                Producer producer = producer()) {
+            first.topics().create("orders");
+            first.groups().create("audit");
+            SendOptions firstQueue = producer.defaultOptions().withSelector((queues, any) -> queues.get(0));
+            MessageQueue queue =
+                    producer.send(Message.of("orders", "x"), firstQueue).queue();
+            IntStream.range(1, 10).forEach(i -> producer.send(Message.of("orders", "x"), firstQueue));
+            try (Reader reader = Reader.builder()
+                    .runtime(cluster.sdk("consumer-0"))
+                    .nameservers(SimulatedCluster.NAMESERVER)
+                    .topic("orders")
+                    .group("audit")
+                    .open()) {
+                reader.commit(Map.of(queue, 1L));
+                assertMentions(spread("orders").preview().blocked(), "Give --ordered orders or --unordered orders");
+
+                OperatorChoices ordered = new OperatorChoices(Set.of("orders"), Set.of(), Set.of(), Set.of(), false);
+                SpreadStep step = new SpreadStep(tool.context, ordered, RingTool.LIMITS, List.of("orders"), Set.of());
+                assertEquals(List.of(), step.preview().blocked());
+                assertMentions(Round.repeat(tool.context, 10_000, step::round).waiting(), "does not run");
+                reader.commit(Map.of(queue, 2L));
+                assertTrue(step.round().paused());
+                reader.commit(Map.of(queue, 10L));
+                assertTrue(Round.repeat(tool.context, WAIT_MS, step::round).isDone());
+            }
         }
     }
 

@@ -70,8 +70,8 @@ class BalancerIT {
 
     @Test
     void rightsAuditAndBornHostHaveTheAddressOfTheClient() throws IOException {
-        try (ClusterHarness harness =
-                ClusterHarness.start("balancer", spec -> ClusterHarness.calm(spec.secured().withOneAddress()))) {
+        try (ClusterHarness harness = ClusterHarness.start(
+                "balancer", spec -> ClusterHarness.calm(spec.secured().withOneAddress()))) {
             LocalCluster cluster = harness.cluster();
             SecuredCluster secured = new SecuredCluster(cluster);
             cluster.createTopic(TOPIC, 1);

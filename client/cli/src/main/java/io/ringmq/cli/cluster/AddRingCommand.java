@@ -12,6 +12,8 @@ import io.ringmq.remoting.message.BrokerNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,17 +67,23 @@ final class AddRingCommand implements Callable<Integer> {
         }
         setting.check();
         Output output = session.output();
+        Set<String> retired = new TreeSet<>();
         Map<String, String> values = connection.run(
                 session,
                 context -> context.retry(
                         MigrationContext.RETRY_TIMEOUT_MS,
                         () -> new AddStep(context, name)
                                 .hostsIfAbsent()
-                                .map(hosts -> hosts.with(name, port))
+                                .map(hosts -> {
+                                    retired.addAll(hosts.retired());
+                                    return hosts.with(name, port, retired);
+                                })
                                 .orElse(Map.of())));
         if (!values.isEmpty()) {
             output.note(name + " does not run yet. Nodes host the rings that their setting rings names.");
             setting.apply(output, values);
+            retired.forEach(ring -> output.note("The value leaves out the retired ring " + ring
+                    + ". If a balancer checks that ring, name another one there first."));
             output.note("Open its port as those of the other rings, and run 'ringmq admin rolling-restart'.");
         }
         return connection.run(session, context -> {

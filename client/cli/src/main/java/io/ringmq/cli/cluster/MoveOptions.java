@@ -111,7 +111,7 @@ final class MoveOptions {
         // A refusal must not keep an earlier run's topic paused.
         if (dryRun || (!preview.refused().isEmpty() && preview.moves().stream().noneMatch(MovePreview::paused))) {
             preview.refused().forEach(output::note);
-            return preview.refused().isEmpty();
+            return preview.refused().isEmpty() && preview.blocked().isEmpty();
         }
         if (preview.moves().stream().anyMatch(move -> move.ordered().startsWith("yes"))) {
             output.note(
@@ -144,6 +144,7 @@ final class MoveOptions {
                     .with("topics", table)
                     .with("keys", ofKeys)
                     .with("left", preview.left())
+                    .with("blocked", preview.blocked())
                     .with("refused", preview.refused()));
             return;
         }
@@ -158,6 +159,7 @@ final class MoveOptions {
             output.note("No topic has to move.");
         }
         preview.left().forEach(line -> output.note("To be drained: " + line));
+        preview.blocked().forEach(line -> output.note("Blocked: " + line));
     }
 
     /** Reports that the command has more to do, and returns its exit code. */

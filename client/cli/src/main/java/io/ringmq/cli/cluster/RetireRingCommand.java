@@ -82,7 +82,7 @@ final class RetireRingCommand implements Callable<Integer> {
                     session,
                     context -> context.retry(
                             MigrationContext.RETRY_TIMEOUT_MS,
-                            () -> HostedRings.read(context).without(name)));
+                            () -> HostedRings.read(context).withoutRetired()));
             output.done(
                     "Retired " + name + ". No restart is needed.",
                     new Fields().with("done", true).with("rings", values));

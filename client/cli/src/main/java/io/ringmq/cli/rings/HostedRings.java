@@ -13,7 +13,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -82,12 +84,22 @@ public final class HostedRings {
         }
     }
 
+    /** Returns the retired rings that some node still hosts. */
+    public Set<String> retired() {
+        return nodes.values().stream()
+                .flatMap(node -> node.ports.keySet().stream())
+                .distinct()
+                .filter(this::isRetired)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /**
      * Returns the new value for each node that lacks a ring, by node id.
      *
      * @param port the ring's port; null for a port above those of the node's other rings
+     * @param dropped the rings to leave out; their ports are not used again
      */
-    public Map<String, String> with(String ring, @Nullable Integer port) {
+    public Map<String, String> with(String ring, @Nullable Integer port, Set<String> dropped) {
         Map<String, String> values = new TreeMap<>();
         nodes.forEach((id, node) -> {
             if (!node.ports.containsKey(ring)) {
@@ -97,18 +109,20 @@ public final class HostedRings {
                 }
                 Map<String, Integer> ports = new LinkedHashMap<>(node.ports);
                 ports.put(ring, port != null ? port : Collections.max(ports.values()) + PORT_STEP);
+                ports.keySet().removeAll(dropped);
                 values.put(id, text(ports));
             }
         });
         return values;
     }
 
-    /** Returns the new value for each node that has a ring, by node id. */
-    public Map<String, String> without(String ring) {
+    /** Returns the new value for each node that hosts a retired ring, by node id. */
+    public Map<String, String> withoutRetired() {
+        Set<String> retired = retired();
         Map<String, String> values = new TreeMap<>();
         nodes.forEach((id, node) -> {
             Map<String, Integer> ports = new LinkedHashMap<>(node.ports);
-            if (ports.remove(ring) != null) {
+            if (ports.keySet().removeAll(retired)) {
                 values.put(id, text(ports));
             }
         });

@@ -178,6 +178,12 @@ final class MovePlanner {
         return null;
     }
 
+    /** Returns the choice of the operator for which the move would wait, or null. */
+    @Nullable
+    String blocker() {
+        return reasonOrdered() != null || writers.equals(desired) ? null : unknownOrder();
+    }
+
     static String needsLevel(String ring) {
         return ring + " needs feature level 4; upgrade its nodes, and run 'ringmq admin finalize'";
     }
@@ -245,8 +251,9 @@ final class MovePlanner {
         }
         return inventory.readers(topic.name()).stream()
                 .filter(group -> !inventory.running().containsKey(group))
-                .map(group -> "group " + group + " does not run, and may consume in order; start it, or give"
-                        + " --ordered, --unordered or --abandon")
+                .map(group -> "group " + group + " may consume in order: it is stopped, or reads without joining, as"
+                        + " 'ringmq consume' does. Give --ordered " + topic.name() + " or --unordered " + topic.name()
+                        + ", or --abandon " + group)
                 .findFirst()
                 .orElseGet(readers::unknownOrder);
     }
@@ -265,8 +272,12 @@ final class MovePlanner {
 
     private SwitchAction whilePaused(TopicObservation observation) {
         if (!writers.equals(desired)) {
-            return change((ring, config) ->
-                    edited(config, desired.contains(ring), attributes -> attributes.remove(TopicConfig.LATE_SENDS)));
+            // The targets open first, so that producers always have a route, and learn of the pause.
+            boolean closes = writers.containsAll(desired);
+            return change((ring, config) -> edited(
+                    config,
+                    desired.contains(ring) || (!closes && writers.contains(ring)),
+                    attributes -> attributes.remove(TopicConfig.LATE_SENDS)));
         }
         String problem = routeProblem(observation.routes());
         if (problem != null || !observation.settled()) {

@@ -80,6 +80,7 @@ public final class RetireStep {
         return Optional.of(new StepPreview(
                 TopicMover.preview(inventory, targets),
                 RingBacklog.read(snapshot, ring(inventory)).reasons(),
+                TopicMover.blockers(inventory, targets),
                 refused));
     }
 

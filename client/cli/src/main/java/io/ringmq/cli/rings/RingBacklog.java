@@ -94,7 +94,7 @@ record RingBacklog(List<String> reasons, long stored, List<String> deadLetterGro
         return "group " + left.group() + " has " + messages + " left in " + left.topic()
                 + (inventory.running().containsKey(left.group())
                         ? ""
-                        : " and does not run; start it, or give --abandon " + left.group());
+                        : "; if it is stopped, start it, or give --abandon " + left.group());
     }
 
     private static List<String> waiting(ServerClient leader) {

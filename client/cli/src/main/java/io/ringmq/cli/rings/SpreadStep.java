@@ -41,7 +41,10 @@ public final class SpreadStep {
         MigrationInventory inventory = mover.snapshot(mover.rings(null)).inventory();
         Map<String, Set<String>> targets = targets(inventory);
         return new StepPreview(
-                TopicMover.preview(inventory, targets), List.of(), TopicMover.refusals(inventory, targets));
+                TopicMover.preview(inventory, targets),
+                List.of(),
+                TopicMover.blockers(inventory, targets),
+                TopicMover.refusals(inventory, targets));
     }
 
     public Round round() {

@@ -10,6 +10,7 @@ import io.ringmq.cli.migrate.step.BrokerNodes;
 import io.ringmq.cli.migrate.step.BrokerTopology;
 import io.ringmq.cli.migrate.step.ClusterSnapshot;
 import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.migrate.step.OffsetProgress;
 import io.ringmq.cli.migrate.step.TopicObserver;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class TopicMover {
     private final MoveLimits limits;
     private final MoveFence fence;
     private final Map<String, Pause> pauses = new HashMap<>();
+    private final Map<String, OffsetProgress> offsets = new HashMap<>();
 
     /** The topics that another command has left paused, and that this one is not to move. They reopen where they were. */
     private final Set<String> adopted = new TreeSet<>();
@@ -101,9 +104,21 @@ final class TopicMover {
 
     /** Returns the reasons why some of the topics cannot move. */
     static List<String> refusals(MigrationInventory inventory, Map<String, Set<String>> targets) {
+        return reasons(inventory, targets, MovePlanner::refusal);
+    }
+
+    /** Returns the choices for which the moves of some topics would wait. */
+    static List<String> blockers(MigrationInventory inventory, Map<String, Set<String>> targets) {
+        return reasons(inventory, targets, MovePlanner::blocker);
+    }
+
+    private static List<String> reasons(
+            MigrationInventory inventory,
+            Map<String, Set<String>> targets,
+            Function<MovePlanner, @Nullable String> reasonOf) {
         return targets.entrySet().stream()
                 .flatMap(topic -> Stream.ofNullable(
-                                new MovePlanner(inventory, topic.getKey(), topic.getValue()).refusal())
+                                reasonOf.apply(new MovePlanner(inventory, topic.getKey(), topic.getValue())))
                         .map(reason -> "topic " + topic.getKey() + ": " + reason))
                 .toList();
     }
@@ -192,8 +207,10 @@ final class TopicMover {
             String topic = entry.getKey();
             MovePlanner planner = entry.getValue();
             boolean settled = isSettled(topic, planner.isRerouted(observer.routes(topic)), startMs);
+            Set<String> advancing = offsets.computeIfAbsent(topic, any -> new OffsetProgress())
+                    .advancing(snapshot.inventory(), topic, startMs);
             SwitchAction action = planner.next(
-                    observer.observation(topic, Set.of(), settled).plus(transactions.getOrDefault(topic, List.of())));
+                    observer.observation(topic, advancing, settled).plus(transactions.getOrDefault(topic, List.of())));
             String reason = action instanceof SwitchAction.Wait wait ? wait.reason() : "its settings are being changed";
             if (action instanceof SwitchAction.Refuse refusal) {
                 refused.add("topic " + topic + ": " + refusal.reason());

@@ -53,7 +53,8 @@ class RingCommandsTest {
     void aRingThatDoesNotRunGetsItsSetting() {
         TestRun run = run("add-ring north");
         assertEquals(3, run.exitCode(), run.err());
-        assertTrue(run.err().contains("Set on n0: rings=east:23011,west:23021,old:" + port + ",north:"), run.err());
+        assertTrue(run.err().contains("Set on n0: rings=east:23011,west:23021,north:"), run.err());
+        assertTrue(run.err().contains("leaves out the retired ring old"), run.err());
         assertFails("add-ring north --port 23021", "uses port 23021");
         assertFails("add-ring old", "old is retired");
     }
@@ -79,7 +80,7 @@ class RingCommandsTest {
         assertEquals(
                 "{\"topics\":[{\"topic\":\"t\",\"queuesBefore\":{\"east\":2,\"west\":2},\"queuesAfter\":{\"west\":2},"
                         + "\"percentOfKeysMoved\":50,\"ordered\":\"no\"}],\"keys\":[{\"topic\":\"t\",\"key\":\"a\","
-                        + "\"queueBefore\":\"east:1\",\"queueAfter\":\"west:1\"}],\"left\":[],\"refused\":[]}\n",
+                        + "\"queueBefore\":\"east:1\",\"queueAfter\":\"west:1\"}],\"left\":[],\"blocked\":[],\"refused\":[]}\n",
                 run("spread t --to west --key a --dry-run --json").out());
         assertTrue(run("spread t --to west --dry-run").out().contains("east=2, west=2"));
         assertEquals("Sends to t go to all rings.\n", run("spread t").out());

@@ -41,12 +41,6 @@ public final class SwitchStep {
      */
     private static final long MAX_MARGIN_MS = 4_000;
 
-    /**
-     * The time for which a group counts as running after its offsets have advanced. Brokers store pop offsets with a
-     * delay.
-     */
-    private static final long ADVANCING_MS = 30_000;
-
     /** The most changes to one topic. A topic needs at most four, unless someone else is also changing it. */
     private static final int MAX_CHANGES = 12;
 
@@ -81,6 +75,7 @@ public final class SwitchStep {
     /** What this run has observed of a topic. It is not persisted, so a later run waits longer. */
     private static final class TopicProgress {
         final Set<String> origins = new TreeSet<>();
+        final OffsetProgress offsets = new OffsetProgress();
         long sourceClosedSinceMs = Long.MAX_VALUE;
         long waitingSinceMs = Long.MAX_VALUE;
         long stored = -1;
@@ -88,27 +83,6 @@ public final class SwitchStep {
 
         /** The nameservers that may have shown the topic as closed on only some brokers. */
         final Set<String> halfRouted = new TreeSet<>();
-
-        /** The sum of each group's offsets in the last round, and the time when that sum last grew. */
-        private final Map<String, Long> committed = new HashMap<>();
-
-        private final Map<String, Long> advancedMs = new HashMap<>();
-
-        /** Records a round's offsets, and returns the groups whose offsets have advanced recently. */
-        Set<String> advancing(MigrationInventory inventory, String topic, long nowMs) {
-            for (String group : inventory.readers(topic)) {
-                long sum = inventory.all().stream()
-                        .flatMap(broker -> broker.committedOffsets(topic, group).values().stream())
-                        .mapToLong(Long::longValue)
-                        .sum();
-                Long before = committed.put(group, sum);
-                if (before != null && sum > before) {
-                    advancedMs.put(group, nowMs);
-                }
-            }
-            advancedMs.values().removeIf(ms -> nowMs - ms > ADVANCING_MS);
-            return Set.copyOf(advancedMs.keySet());
-        }
     }
 
     /**
@@ -233,7 +207,7 @@ public final class SwitchStep {
         boolean noNewMessages = topic.state() != MigrationState.CLOSED || progress.stored == observer.storedCount(name);
         progress.stored = observer.storedCount(name);
         progress.origins.addAll(topic.origins());
-        Set<String> advancing = planner.isOrdered() ? progress.advancing(inventory, name, nowMs) : Set.of();
+        Set<String> advancing = planner.isOrdered() ? progress.offsets.advancing(inventory, name, nowMs) : Set.of();
         SwitchAction action = planner.next(observer.observation(
                 name,
                 advancing,
