@@ -385,23 +385,16 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     }
 
     private void holdBack() {
-        if (state.stage() == Stage.HELD_BACK) {
-            return;
-        }
-        if (rejoins) {
-            LOG.warn(
-                    "Group {}: {} has lost its log, and has no vote until it has rejoined",
-                    node.getGroupId(),
-                    rule.self());
-        } else {
-            LOG.error(
-                    "Group {} counts {} among its voters, but this directory is new and its log empty: what it had"
-                            + " acknowledged and whom it had voted for is lost. It takes no part until it has been removed:"
-                            + " raft-admin remove {}, then raft-admin add {}. With rejoinVolume it does that itself",
-                    node.getGroupId(),
-                    rule.self(),
-                    rule.self(),
-                    rule.self());
+        if (state.stage() != Stage.HELD_BACK) {
+            String remedy =
+                    "has been removed: raft-admin remove " + rule.self() + ", then raft-admin add " + rule.self();
+            (rejoins ? LOG.atWarn() : LOG.atError())
+                    .log(
+                            "Group {} counts {} among its voters, but this directory is new and its log empty: what it had"
+                                    + " acknowledged and whom it had voted for is lost. It takes no part until it {}",
+                            node.getGroupId(),
+                            rule.self(),
+                            rejoins ? "has rejoined" : remedy + ". With rejoinVolume it does that itself");
         }
     }
 

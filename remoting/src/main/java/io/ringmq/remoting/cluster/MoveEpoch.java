@@ -16,6 +16,9 @@ public final class MoveEpoch {
     /** The name of the setting, and of the field that makes a change conditional. */
     public static final String KEY = "moveEpoch";
 
+    /** The end of the remark with which a paused topic refuses a send. */
+    public static final String PAUSED = "is paused while its keys move to other queues; send again later";
+
     private MoveEpoch() {}
 
     /** Returns the epoch that the settings of a ring name. */

@@ -40,9 +40,6 @@ public final class LeaderFields {
     /** The prefix of the remark with which a node that is not the leader responds with code 14. */
     public static final String NOT_LEADING = "this node does not lead the ring";
 
-    /** The end of the remark with which a paused topic refuses a send. */
-    public static final String PAUSED = "is paused while its keys move to other queues; send again later";
-
     private static final String REDIRECT = "redirect";
     private static final String RELAYED = "relayed";
     private static final String BORN_HOST = "bornHost";

@@ -7,8 +7,8 @@ import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.TopicResolver;
+import io.ringmq.remoting.cluster.MoveEpoch;
 import io.ringmq.remoting.cluster.RingStage;
-import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.TopicNames;
 import java.util.random.RandomGenerator;
@@ -48,7 +48,7 @@ final class SendRouting {
         }
         TopicResolver.ResolvedTopic topic = find(call, send);
         if (topic.config().isPaused()) {
-            throw new RefusedException(Reason.FORBIDDEN, "the topic[" + send.topic() + "] " + LeaderFields.PAUSED);
+            throw new RefusedException(Reason.FORBIDDEN, "the topic[" + send.topic() + "] " + MoveEpoch.PAUSED);
         }
         if (!topic.config().acceptsSends()) {
             throw new RefusedException(

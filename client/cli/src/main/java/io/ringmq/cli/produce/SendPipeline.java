@@ -6,7 +6,7 @@ import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.client.route.ClientException;
-import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.cluster.MoveEpoch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -179,7 +179,7 @@ final class SendPipeline {
     }
 
     private static boolean isPaused(ExecutionException failure) {
-        return String.valueOf(failure.getMessage()).endsWith(LeaderFields.PAUSED);
+        return String.valueOf(failure.getMessage()).endsWith(MoveEpoch.PAUSED);
     }
 
     /**

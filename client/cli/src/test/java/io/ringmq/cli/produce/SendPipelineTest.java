@@ -10,7 +10,7 @@ import io.ringmq.client.producer.QueueSelector;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.MessageQueue;
-import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.cluster.MoveEpoch;
 import io.ringmq.remoting.message.PropertyNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ class SendPipelineTest {
             return new CompletableFuture<>() {
                 @Override
                 public SendReceipt get() throws InterruptedException, ExecutionException {
-                    completeExceptionally(new ClientException("the topic " + LeaderFields.PAUSED, null));
+                    completeExceptionally(new ClientException("the topic " + MoveEpoch.PAUSED, null));
                     return super.get();
                 }
             };
