@@ -6,18 +6,24 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What can be restored from one backup, as far as a listing tells. A restore point is the end of a log object that has
  * a time, provided that a complete snapshot precedes it and that no entry is missing since that snapshot's start of
- * the log. Only a download proves that the objects are intact.
+ * the log. Only a download proves that the objects are intact. Not thread-safe.
  */
 public final class RestorePoints {
     private final BackupId backup;
-    private final List<LogObject> log;
+    private final LogObjectList log;
+    private final long statedEnd;
+    private final LogObjectList points;
     private final StoredSnapshots snapshots;
     private final List<Gap> gaps;
     private final LogRanges ranges = new LogRanges();
@@ -26,7 +32,7 @@ public final class RestorePoints {
     public record Period(LogObject first, LogObject last) {}
 
     /**
-     * Entries that are missing between two parts of the log.
+     * Entries that are missing between two parts of the log, or at its end.
      *
      * @param recorded whether the leader recorded them as a {@link Gap}; if not, objects were lost
      */
@@ -42,20 +48,38 @@ public final class RestorePoints {
      */
     public record Plan(SnapshotObject snapshot, List<LogObject> log, LogObject point) {}
 
-    private RestorePoints(BackupId backup, List<LogObject> log, StoredSnapshots snapshots, List<Gap> gaps) {
+    private RestorePoints(
+            BackupId backup, LogObjectList log, long statedEnd, StoredSnapshots snapshots, List<Gap> gaps) {
         this.backup = backup;
         this.log = log;
+        this.statedEnd = statedEnd;
         this.snapshots = snapshots;
         this.gaps = gaps;
         log.forEach(ranges::add);
+        points = findPoints();
     }
 
-    /** Lists a backup. The result takes about 100 bytes of heap for each log object. */
+    private LogObjectList findPoints() {
+        NavigableMap<Long, Long> endBySnapshot = new TreeMap<>();
+        for (LogRanges.Range range : ranges.ranges()) {
+            snapshots.complete().stream()
+                    .filter(range::supports)
+                    .forEach(snapshot ->
+                            endBySnapshot.put(snapshot.index(), range.end().index()));
+        }
+        return log.filter(object -> {
+            Map.Entry<Long, Long> supported = endBySnapshot.floorEntry(object.lastIndex());
+            return object.hasTime() && supported != null && object.lastIndex() <= supported.getValue();
+        });
+    }
+
+    /** Lists a backup, which a ring may be extending and expiring. */
     public static RestorePoints read(ObjectStore store, BackupId backup) throws IOException {
+        // Both are uploaded after the log that they need, and snapshots are deleted before it.
+        long statedEnd = LogEnd.read(store, backup);
         StoredSnapshots snapshots = StoredSnapshots.read(store, backup);
-        List<LogObject> log = new ArrayList<>();
-        LogObject.forEach(store, backup, 0, log::add);
-        return new RestorePoints(backup, log, snapshots, Gap.list(store, backup));
+        LogObjectList log = LogObjectList.read(store, backup);
+        return new RestorePoints(backup, log, statedEnd, snapshots.stillIn(store, backup), Gap.list(store, backup));
     }
 
     /**
@@ -63,8 +87,7 @@ public final class RestorePoints {
      * their entries. Only the snapshots after them remain.
      */
     public RestorePoints withoutLogUpTo(long index) {
-        List<LogObject> rest =
-                log.stream().filter(object -> object.lastIndex() > index).toList();
+        LogObjectList rest = log.filter(object -> object.lastIndex() > index);
         LogObject first = rest.stream()
                 .min(Comparator.comparingLong(LogObject::afterIndex))
                 .orElse(null);
@@ -79,7 +102,7 @@ public final class RestorePoints {
                                 snapshot.settings(),
                                 snapshot.files()))
                         .toList();
-        return new RestorePoints(backup, rest, new StoredSnapshots(later, snapshots.unusable()), gaps);
+        return new RestorePoints(backup, rest, statedEnd, new StoredSnapshots(later, snapshots.unusable()), gaps);
     }
 
     /** Returns what can be restored without the log objects and the files of these names. */
@@ -89,9 +112,8 @@ public final class RestorePoints {
                 .toList();
         return new RestorePoints(
                 backup,
-                log.stream()
-                        .filter(object -> !names.contains(object.name(backup)))
-                        .toList(),
+                names.isEmpty() ? log : log.filter(object -> !names.contains(object.name(backup))),
+                statedEnd,
                 new StoredSnapshots(intact, snapshots.unusable()),
                 gaps);
     }
@@ -101,8 +123,18 @@ public final class RestorePoints {
     }
 
     /** Returns all log objects, by last index and then by time. */
-    public List<LogObject> log() {
-        return Collections.unmodifiableList(log);
+    public LogObjectList log() {
+        return log;
+    }
+
+    /** Returns the unbroken ranges of the log, lowest first. */
+    public List<LogRanges.Range> ranges() {
+        return ranges.ranges();
+    }
+
+    /** Returns whether the {@link LogEnd} is damaged, so that a loss at the end of the log would not be noticed. */
+    public boolean isEndDamaged() {
+        return statedEnd == LogEnd.DAMAGED;
     }
 
     public StoredSnapshots snapshots() {
@@ -110,29 +142,18 @@ public final class RestorePoints {
     }
 
     /** Returns the restore points, in the order of the log. Their times can go back if leaders' clocks differed. */
-    public List<LogObject> points() {
-        return ranges.ranges().stream().flatMap(range -> points(range).stream()).toList();
-    }
-
-    private List<LogObject> points(LogRanges.Range range) {
-        long from = snapshots.complete().stream()
-                .filter(range::supports)
-                .mapToLong(SnapshotObject::index)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return log.stream()
-                .filter(object -> object.hasTime()
-                        && object.lastIndex() >= from
-                        && object.lastIndex() <= range.end().index())
-                .toList();
+    public LogObjectList points() {
+        return points;
     }
 
     /** Returns the periods that can be restored, in the order of the log. */
     public List<Period> periods() {
         return ranges.ranges().stream()
-                .map(this::points)
-                .filter(points -> !points.isEmpty())
-                .map(points -> new Period(points.get(0), points.get(points.size() - 1)))
+                .map(range -> points.subList(
+                        points.firstAfter(range.afterIndex() - 1),
+                        points.firstAfter(range.end().index())))
+                .filter(within -> !within.isEmpty())
+                .map(within -> new Period(within.get(0), within.get(within.size() - 1)))
                 .toList();
     }
 
@@ -145,6 +166,10 @@ public final class RestorePoints {
             long last = all.get(i).afterIndex();
             boolean recorded = gaps.stream().anyMatch(gap -> gap.afterIndex() <= after && gap.lastIndex() >= last);
             holes.add(new Hole(after, last, recorded));
+        }
+        long end = all.isEmpty() ? 0 : all.get(all.size() - 1).end().index();
+        if (end < statedEnd) {
+            holes.add(new Hole(end, statedEnd, false));
         }
         return holes;
     }
@@ -172,26 +197,20 @@ public final class RestorePoints {
                 .map(snapshot -> new Plan(snapshot, cover(snapshot.logStartOffset(), point.lastIndex()), point));
     }
 
-    /** Chooses objects from the start of the log on. Each is the one that reaches furthest among those that continue it. */
+    /** Chooses the objects that extend the log from an offset on, until it has an entry. */
     private List<LogObject> cover(long startOffset, long lastIndex) {
-        List<LogObject> byStart = log.stream()
-                .filter(object -> !object.isEmpty() && object.end().endOffset() > startOffset)
-                .sorted(Comparator.comparingLong(LogObject::afterIndex))
-                .toList();
-        List<LogObject> chosen = new ArrayList<>();
-        long reached = -1;
-        for (int next = 0; reached < lastIndex && next < byStart.size(); ) {
-            LogObject best = byStart.get(next++);
-            while (next < byStart.size()
-                    && (chosen.isEmpty()
-                            ? byStart.get(next).startOffset() <= startOffset
-                            : byStart.get(next).afterIndex() <= reached)) {
-                LogObject other = byStart.get(next++);
-                best = other.lastIndex() > best.lastIndex() ? other : best;
+        return log.filter(new Predicate<>() {
+            private long reached = -1;
+
+            @Override
+            public boolean test(LogObject object) {
+                boolean continues = object.afterIndex() <= reached || object.startOffset() <= startOffset;
+                if (!continues || object.lastIndex() <= reached || reached >= lastIndex) {
+                    return false;
+                }
+                reached = object.lastIndex();
+                return !object.isEmpty() && object.end().endOffset() > startOffset;
             }
-            chosen.add(best);
-            reached = best.lastIndex();
-        }
-        return chosen;
+        });
     }
 }

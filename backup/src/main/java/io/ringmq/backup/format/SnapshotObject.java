@@ -124,7 +124,7 @@ public record SnapshotObject(
         return (text + checksumLine(text.toString())).getBytes(UTF_8);
     }
 
-    private static String checksumLine(String text) {
+    static String checksumLine(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(UTF_8));
         return CHECKSUM + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,20 @@ public record StoredSnapshots(List<SnapshotObject> complete, SortedMap<String, S
             }
         }
         return snapshot;
+    }
+
+    /** Returns the snapshots that have not expired since they were read. */
+    StoredSnapshots stillIn(ObjectStore store, BackupId backup) throws IOException {
+        Set<String> names = SnapshotObject.list(store, backup).stream()
+                .map(ObjectStore.Entry::name)
+                .collect(Collectors.toSet());
+        SortedMap<String, String> rest = new TreeMap<>(unusable);
+        rest.keySet().retainAll(names);
+        return new StoredSnapshots(
+                complete.stream()
+                        .filter(snapshot -> names.contains(snapshot.name(backup)))
+                        .toList(),
+                rest);
     }
 
     /** Returns the complete snapshot with the highest index, or null. */

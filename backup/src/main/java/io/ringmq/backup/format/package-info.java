@@ -7,6 +7,7 @@
  *    snapshots/                {@link io.ringmq.backup.format.SnapshotObject}
  *    files/                    the files of the snapshots
  *    gaps/                     {@link io.ringmq.backup.format.Gap}
+ *    END                       {@link io.ringmq.backup.format.LogEnd}
  * </pre>
  *
  * <p>Readers ignore objects with other names, and the sweep leaves them alone.

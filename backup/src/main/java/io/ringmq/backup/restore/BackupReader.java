@@ -79,7 +79,7 @@ public final class BackupReader {
     public void readFile(SnapshotObject snapshot, int file, long offset, Sink<ByteBuffer> sink) throws IOException {
         String name = snapshot.files().get(file).name(points.backup());
         long bytes = snapshot.manifest().files().get(file).sizeBytes() - offset;
-        try (ReadAhead parts = new ReadAhead(store, executor, List.of(new ReadAhead.Range(name, offset, bytes)))) {
+        try (ReadAhead parts = new ReadAhead(store, executor, 1, only -> new ReadAhead.Range(name, offset, bytes))) {
             for (byte[] part = next(parts, 0, name); part != null; part = next(parts, 0, name)) {
                 sink.accept(ByteBuffer.wrap(part));
             }
@@ -112,12 +112,10 @@ public final class BackupReader {
         private LogObjects(List<LogObject> objects) {
             BackupId backup = points.backup();
             this.objects = objects;
-            this.parts = new ReadAhead(
-                    store,
-                    executor,
-                    objects.stream()
-                            .map(object -> new ReadAhead.Range(object.name(backup), 0, sizeBytes(object)))
-                            .toList());
+            this.parts = new ReadAhead(store, executor, objects.size(), number -> {
+                LogObject object = objects.get(number);
+                return new ReadAhead.Range(object.name(backup), 0, sizeBytes(object));
+            });
         }
 
         /** Passes the frames of the object with this number to a sink. If it is damaged, the next can still be read. */

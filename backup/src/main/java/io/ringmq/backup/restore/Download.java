@@ -116,10 +116,11 @@ public final class Download {
         if (writer.started) {
             log.truncateSuffix(plan.point().lastIndex());
         }
-        List<LogObject> missing = plan.log().stream()
-                .filter(object -> !writer.started
-                        || Math.min(object.lastIndex(), plan.point().lastIndex()) > log.lastIndex())
-                .toList();
+        int present = (int) plan.log().stream()
+                .takeWhile(object -> writer.started
+                        && Math.min(object.lastIndex(), plan.point().lastIndex()) <= log.lastIndex())
+                .count();
+        List<LogObject> missing = plan.log().subList(present, plan.log().size());
         reader.skipped(BackupReader.sizeBytes(plan.log()) - BackupReader.sizeBytes(missing));
         append(missing, writer);
         if (!writer.started) {

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a series of objects in order, with up to 32 MiB requested in advance. Not thread-safe. */
@@ -19,7 +19,8 @@ final class ReadAhead implements AutoCloseable {
 
     private final ObjectStore store;
     private final Executor executor;
-    private final List<Range> ranges;
+    private final int rangeCount;
+    private final IntFunction<Range> ranges;
     private final Deque<Part> parts = new ArrayDeque<>();
     private int nextRange;
     private long requestedBytes;
@@ -29,9 +30,10 @@ final class ReadAhead implements AutoCloseable {
 
     private record Part(int range, Future<byte[]> bytes) {}
 
-    ReadAhead(ObjectStore store, Executor executor, List<Range> ranges) {
+    ReadAhead(ObjectStore store, Executor executor, int rangeCount, IntFunction<Range> ranges) {
         this.store = store;
         this.executor = executor;
+        this.rangeCount = rangeCount;
         this.ranges = ranges;
     }
 
@@ -49,8 +51,8 @@ final class ReadAhead implements AutoCloseable {
     }
 
     private void request() {
-        while (parts.size() < PARTS_IN_FLIGHT && nextRange < ranges.size()) {
-            Range range = ranges.get(nextRange);
+        while (parts.size() < PARTS_IN_FLIGHT && nextRange < rangeCount) {
+            Range range = ranges.apply(nextRange);
             long offset = range.offset + requestedBytes;
             int bytes = (int) Math.min(PART_BYTES, range.bytes - requestedBytes);
             if (bytes > 0) {

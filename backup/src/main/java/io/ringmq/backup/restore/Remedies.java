@@ -8,15 +8,18 @@ import java.util.List;
 
 /** Tells an operator what can still be restored from a backup that has lost entries. */
 final class Remedies {
+    /** The number of losses in a backup that get remedies. Each takes a pass over the listing. */
+    static final int MAX_EXPLAINED = 10;
+
     private Remedies() {}
 
     /** Returns the end of a message about the loss of the entries after one index and up to another. */
     static String forLost(RestorePoints points, long afterIndex, long lastIndex) {
         List<String> ways = new ArrayList<>();
-        points.points().stream()
-                .filter(point -> point.lastIndex() <= afterIndex)
-                .reduce((earlier, later) -> later)
-                .ifPresent(point -> ways.add("--at " + time(point) + " restores the last point before that"));
+        int before = points.points().firstAfter(afterIndex);
+        if (before > 0) {
+            ways.add("--at " + time(points.points().get(before - 1)) + " restores the last point before that");
+        }
         List<LogObject> later = points.withoutLogUpTo(lastIndex).points();
         if (!later.isEmpty()) {
             ways.add("--ring " + points.backup().ring() + " --drop-log-up-to " + lastIndex + " restores a point from "

@@ -1,5 +1,6 @@
 package io.ringmq.backup.restore;
 
+import io.ringmq.backup.format.BackupException;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.LogObject;
 import io.ringmq.backup.format.RestorePoints;
@@ -12,17 +13,25 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /** Downloads every object of a backup and checks it as a restore would, without storing anything. Not thread-safe. */
 public final class Verification {
+    /** How many of the preceding log objects an object is compared with. Overlaps are shorter than that. */
+    private static final int COMPARED_OBJECTS = 10_000;
+
+    /** The number of damaged objects at which a verification gives up. */
+    private static final int MAX_DAMAGED = 10_000;
+
     private final BackupReader reader;
     private final RestorePoints points;
     private final BackupId backup;
 
-    /** The entries that names and snapshots state, by index. All frames must agree with them. */
-    private final Map<Long, ChainPoint> statedEntries = new HashMap<>();
+    /** The entries that snapshots and the names of the last objects state, by index. All frames must agree with them. */
+    private final NavigableMap<Long, ChainPoint> statedEntries = new TreeMap<>();
 
     /** The problems, by the name of the object. */
     private final Map<String, String> damaged = new HashMap<>();
@@ -79,7 +88,10 @@ public final class Verification {
         for (LogObject object : current.log()) {
             String problem = damaged.get(object.name(backup));
             if (problem != null) {
-                problems.add(problem + Remedies.forLost(current, object.afterIndex(), object.lastIndex()));
+                problems.add(
+                        problems.size() < Remedies.MAX_EXPLAINED
+                                ? problem + Remedies.forLost(current, object.afterIndex(), object.lastIndex())
+                                : problem);
             }
         }
         return new Result(points.without(damaged.keySet()), problems);
@@ -115,10 +127,15 @@ public final class Verification {
                 .complete()
                 .forEach(snapshot ->
                         statedEntries.put(snapshot.index(), snapshot.manifest().point()));
-        objects.forEach(object -> statedEntries.putIfAbsent(object.lastIndex(), object.end()));
+
         try (BackupReader.LogObjects source = reader.open(objects)) {
             for (int i = 0; i < objects.size(); i++) {
                 String name = objects.get(i).name(backup);
+                statedEntries.putIfAbsent(
+                        objects.get(i).lastIndex(), objects.get(i).end());
+                if (statedEntries.size() > COMPARED_OBJECTS) {
+                    statedEntries.pollFirstEntry();
+                }
                 try {
                     requireStated(name, objects.get(i).end());
                     source.read(i, frames -> {
@@ -129,6 +146,10 @@ public final class Verification {
                     });
                 } catch (DamagedObjectException e) {
                     damaged.put(name, String.valueOf(e.getMessage()));
+                    if (damaged.size() >= MAX_DAMAGED) {
+                        throw new BackupException(
+                                e.getMessage() + ", and so are " + (MAX_DAMAGED - 1) + " objects before it", e);
+                    }
                 }
             }
         }

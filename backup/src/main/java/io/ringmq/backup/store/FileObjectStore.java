@@ -16,10 +16,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,9 @@ public final class FileObjectStore implements ObjectStore {
     private static final String UPLOADS = ".uploads";
 
     private static final long ABANDONED_AFTER_MS = TimeUnit.DAYS.toMillis(1);
+
+    /** The names that {@link #forEach} holds at a time. Each page takes a scan of the whole directory. */
+    private static final int SCAN_PAGE = 8192;
 
     private final Path root;
 
@@ -115,25 +122,38 @@ public final class FileObjectStore implements ObjectStore {
     public List<Entry> list(String directory, String startAfter, int limit) throws IOException {
         List<Entry> found = new ArrayList<>();
         try {
-            // Only the first candidates are sorted and examined.
-            PriorityQueue<String> candidates = new PriorityQueue<>();
-            for (String simple : names(root.resolve(directory))) {
-                if ((directory + simple).compareTo(startAfter) > 0) {
-                    candidates.add(directory + simple);
+            String after = startAfter.isEmpty() ? "" : startAfter.substring(directory.length());
+            for (boolean more = true; more && found.size() < limit; ) {
+                int wanted = limit - found.size();
+                SortedSet<String> names = firstNames(root.resolve(directory), after, wanted);
+                for (String simple : names) {
+                    BasicFileAttributes file = attributes(root.resolve(directory + simple));
+                    if (file != null && !file.isDirectory()) {
+                        found.add(new Entry(
+                                directory + simple,
+                                file.size(),
+                                file.lastModifiedTime().toMillis()));
+                    }
+                    after = simple;
                 }
-            }
-            while (found.size() < limit && !candidates.isEmpty()) {
-                String name = candidates.remove();
-                BasicFileAttributes file = attributes(root.resolve(name));
-                if (file != null && !file.isDirectory()) {
-                    found.add(
-                            new Entry(name, file.size(), file.lastModifiedTime().toMillis()));
-                }
+                more = names.size() == wanted;
             }
         } catch (IOException e) {
             throw failure("list", root.resolve(directory), e);
         }
         return found;
+    }
+
+    @Override
+    public void forEach(String directory, String startAfter, Consumer<Entry> consumer) throws IOException {
+        List<Entry> page = list(directory, startAfter, SCAN_PAGE);
+        page.forEach(consumer);
+        while (page.size() == SCAN_PAGE) {
+            String last = page.get(SCAN_PAGE - 1).name();
+            page.clear();
+            page = list(directory, last, SCAN_PAGE);
+            page.forEach(consumer);
+        }
     }
 
     @Override
@@ -149,14 +169,18 @@ public final class FileObjectStore implements ObjectStore {
         } catch (IOException e) {
             throw failure("list", root.resolve(directory), e);
         }
-        return found.stream().sorted().toList();
+        return found;
     }
 
     private static boolean hasObject(Path directory) throws IOException {
-        for (String simple : names(directory)) {
-            Path child = directory.resolve(simple);
-            if (!Files.isDirectory(child) || hasObject(child)) {
-                return true;
+        for (SortedSet<String> names = firstNames(directory, "", MAX_PAGE);
+                !names.isEmpty();
+                names = firstNames(directory, names.last(), MAX_PAGE)) {
+            for (String simple : names) {
+                Path child = directory.resolve(simple);
+                if (!Files.isDirectory(child) || hasObject(child)) {
+                    return true;
+                }
             }
         }
         return false;
@@ -171,14 +195,26 @@ public final class FileObjectStore implements ObjectStore {
         }
     }
 
-    /** Returns the names in a directory, without those that start with a dot or that a file system keeps for itself. */
-    private static List<String> names(Path directory) throws IOException {
+    private static SortedSet<String> names(Path directory) throws IOException {
+        return firstNames(directory, "", Integer.MAX_VALUE);
+    }
+
+    /** Returns the first names after another, without those that start with a dot or that a file system keeps for itself. */
+    private static SortedSet<String> firstNames(Path directory, String after, int limit) throws IOException {
+        NavigableSet<String> first = new TreeSet<>();
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.map(entry -> String.valueOf(entry.getFileName()))
-                    .filter(name -> !name.startsWith(".") && !name.equals("lost+found"))
-                    .toList();
+            entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .filter(name -> name.compareTo(after) > 0 && !name.startsWith(".") && !name.equals("lost+found"))
+                    .filter(name -> first.size() < limit || name.compareTo(first.last()) < 0)
+                    .forEach(name -> {
+                        first.add(name);
+                        if (first.size() > limit) {
+                            first.pollLast();
+                        }
+                    });
+            return first;
         } catch (NoSuchFileException e) {
-            return List.of();
+            return Collections.emptySortedSet();
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }

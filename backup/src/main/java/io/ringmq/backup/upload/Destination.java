@@ -7,13 +7,21 @@ import io.ringmq.store.commitlog.ChainPoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** The directory of one incarnation in a store, and the replica that writes to it. Thread-safe. */
-record Destination(ObjectStore store, BackupId id, BackupSource source, BackupOptions options) {
+/**
+ * The directory of one incarnation in a store, and the replica that writes to it. Thread-safe.
+ *
+ * @param finalTerm the term whose last entries a stopping replica uploads, even if it has stopped leading; or 0
+ */
+record Destination(ObjectStore store, BackupId id, BackupSource source, BackupOptions options, AtomicLong finalTerm) {
+    Destination(ObjectStore store, BackupId id, BackupSource source, BackupOptions options) {
+        this(store, id, source, options, new AtomicLong());
+    }
     /** Returns the term in which the replica leads this incarnation, or 0 if it does not. */
     long leadingTerm() {
         long term = source.leadingTerm();
-        return id.equals(source.id()) ? term : 0;
+        return Math.max(id.equals(source.id()) ? term : 0, finalTerm.get());
     }
 
     /** Ends a long series of requests once the replica has stopped leading. */

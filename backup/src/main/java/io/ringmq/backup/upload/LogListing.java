@@ -26,7 +26,7 @@ final class LogListing {
             if (object != null) {
                 add(object);
                 lastName = entry.name();
-                newestModifiedMs = Math.max(newestModifiedMs, entry.modifiedMs());
+                newestModifiedMs = entry.modifiedMs();
             }
         });
         return !lastName.equals(before);
@@ -53,7 +53,7 @@ final class LogListing {
         return lastPoint;
     }
 
-    /** Returns the time of the newest listed upload, by the store's clock. */
+    /** Returns the time of the upload of the last listed object, by the store's clock. */
     long newestModifiedMs() {
         return newestModifiedMs;
     }

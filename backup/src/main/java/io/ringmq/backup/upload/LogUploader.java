@@ -3,6 +3,7 @@ package io.ringmq.backup.upload;
 import io.ringmq.backup.format.BackupException;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.Gap;
+import io.ringmq.backup.format.LogEnd;
 import io.ringmq.backup.format.LogObject;
 import io.ringmq.backup.format.LogRanges.Range;
 import io.ringmq.backup.store.Content;
@@ -36,6 +37,7 @@ final class LogUploader {
     private long listedAtMs;
     private long lastObjectAtMs;
     private long confirmedTimeMs;
+    private long statedEnd;
     private boolean slow;
     private boolean isAhead;
 
@@ -66,6 +68,10 @@ final class LogUploader {
         points.add(point);
     }
 
+    boolean hasPendingPoints() {
+        return !points.isEmpty();
+    }
+
     /** Makes the next run continue from a complete listing, which shows what others have deleted. */
     void replaceListing(LogListing complete) {
         replacement.set(complete);
@@ -83,6 +89,7 @@ final class LogUploader {
         if (complete != null && complete != listing) {
             listing = complete;
             listedTerm = -1;
+            statedEnd = 0;
         }
         if (term != listedTerm
                 || (term == 0 && sinceMs(listedAtMs) >= destination.options().pollIntervalMs())) {
@@ -154,7 +161,7 @@ final class LogUploader {
     }
 
     private void uploadPoints(long term) throws IOException {
-        for (Point point = points.next(slow); point != null && isCurrent(); point = points.next(slow)) {
+        for (Point point = nextPoint(); point != null && isCurrent(); point = nextPoint()) {
             Range range = listing.lastRange();
             if (range != null && point.index() < range.end().index()) {
                 // Another leader has uploaded more, unless the ring had less even after the listing.
@@ -169,6 +176,15 @@ final class LogUploader {
         if (isAhead && range != null) {
             throw diverged(range.end());
         }
+    }
+
+    /** A slow store skips points, but only within one object. A target that kept moving would never be reached. */
+    private @Nullable Point nextPoint() {
+        Range range = listing.lastRange();
+        long uploaded = Math.max(
+                range == null ? 0 : range.end().endOffset(),
+                destination.source().log().startOffset());
+        return points.next(slow ? uploaded + FrameRange.MAX_BYTES : -1);
     }
 
     /** Uploads the next object on the way to a point. */
@@ -198,8 +214,12 @@ final class LogUploader {
             }
         }
         confirmedTimeMs = point.timeMs();
-        points.done(point);
         publish(term);
+        if (statedEnd != point.index()) {
+            LogEnd.write(destination.store(), destination.id(), point.index());
+            statedEnd = point.index();
+        }
+        points.done(point);
     }
 
     /** Returns where the next object starts. If retention has overtaken the backup, it records the gap. */

@@ -1,10 +1,12 @@
 package io.ringmq.backup.upload;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The restore points that wait for their upload. When there are too many, every second one is dropped. Thread-safe. */
+/** The restore points that wait for their upload. When there are too many, they are thinned out evenly. Thread-safe. */
 final class PendingPoints {
     static final int CAPACITY = 1024;
 
@@ -13,22 +15,35 @@ final class PendingPoints {
     /**
      * A moment at which the leader had acknowledged nothing beyond an index.
      *
+     * @param endOffset the end of the log at that moment, which is at or after that entry
      * @param uptimeMs that moment by the monotonic clock
      */
-    record Point(long index, long timeMs, long uptimeMs) {}
+    record Point(long index, long endOffset, long timeMs, long uptimeMs) {}
 
     synchronized void add(Point point) {
         if (points.size() == CAPACITY) {
-            for (int i = CAPACITY - 2; i >= 0; i -= 2) {
-                points.remove(i);
-            }
+            points.remove((int) IntStream.range(1, CAPACITY - 1)
+                    .boxed()
+                    .min(Comparator.comparingLong(this::gapWithout))
+                    .orElseThrow());
         }
         points.add(point);
     }
 
-    /** Returns the next point to upload, or null. With {@code skipToNewest}, the others will be dropped with it. */
-    synchronized @Nullable Point next(boolean skipToNewest) {
-        return points.isEmpty() ? null : points.get(skipToNewest ? points.size() - 1 : 0);
+    private long gapWithout(int position) {
+        return points.get(position + 1).uptimeMs - points.get(position - 1).uptimeMs;
+    }
+
+    /** Returns the last point up to an offset, or else the first point, or null if there is none. */
+    synchronized @Nullable Point next(long upToOffset) {
+        return points.stream()
+                .takeWhile(point -> point.endOffset <= upToOffset)
+                .reduce((earlier, later) -> later)
+                .orElse(points.isEmpty() ? null : points.get(0));
+    }
+
+    synchronized boolean isEmpty() {
+        return points.isEmpty();
     }
 
     /** Drops a point and the earlier ones. */

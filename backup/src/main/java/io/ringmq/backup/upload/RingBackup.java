@@ -3,6 +3,7 @@ package io.ringmq.backup.upload;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.LogRanges;
 import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.store.commitlog.ChainPoint;
 import io.ringmq.store.commitlog.CommitLog;
 import java.time.Clock;
 import java.util.concurrent.Executor;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RingBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RingBackup.class);
+    private static final long MAX_TICK_MS = 1_000;
 
     private final ObjectStore store;
     private final BackupSource source;
@@ -49,7 +51,7 @@ public final class RingBackup implements AutoCloseable {
 
     /** Returns how often {@link #tick} must be called. */
     public long tickMs() {
-        return Math.max(1, options.intervalMs() / 5);
+        return Math.max(1, Math.min(MAX_TICK_MS, options.intervalMs() / 5));
     }
 
     /** Starts what is due. */
@@ -90,6 +92,15 @@ public final class RingBackup implements AutoCloseable {
                 : incarnation.status(pendingBytes);
     }
 
+    /**
+     * Uploads the last entries if this replica was the ring's last leader. Poll it when the replica no longer serves
+     * clients, until it returns true: then the upload has ended, has failed, or is another leader's task.
+     */
+    public boolean finish() {
+        Incarnation incarnation = incarnation();
+        return incarnation == null || incarnation.finish();
+    }
+
     /** Stops the backup. A request in progress is not waited for. */
     @Override
     public synchronized void close() {
@@ -110,6 +121,10 @@ public final class RingBackup implements AutoCloseable {
         private volatile long restorableMs;
         private volatile long sampledTerm;
         private volatile long sampledAtMs;
+        private volatile long sampledIndex;
+
+        /** The time at which the replica was first seen not to lead any more, or 0. */
+        private volatile long deposedMs;
 
         Incarnation(Destination destination) {
             this.destination = destination;
@@ -124,6 +139,9 @@ public final class RingBackup implements AutoCloseable {
         void tick() {
             long term = destination.leadingTerm();
             long nowMs = uptimeMs.getAsLong();
+            if (term != 0 || deposedMs == 0) {
+                deposedMs = term == 0 ? clock.millis() : 0;
+            }
             if (term != 0 && (term != sampledTerm || nowMs - sampledAtMs >= options.intervalMs())) {
                 sampledTerm = term;
                 sampledAtMs = nowMs;
@@ -137,14 +155,36 @@ public final class RingBackup implements AutoCloseable {
 
         /** Takes a restore point. It counts only if this node still leads afterwards, since another may have led by then. */
         private void sample(long term) {
-            PendingPoints.Point point =
-                    new PendingPoints.Point(source.committedIndex(), clock.millis(), uptimeMs.getAsLong());
+            PendingPoints.Point point = point(source.committedIndex(), clock.millis());
             source.readBarrier().thenRun(() -> {
                 if (destination.leadingTerm() == term) {
+                    sampledIndex = point.index();
                     log.add(point);
                     logTask.start(executor);
                 }
             });
+        }
+
+        private PendingPoints.Point point(long index, long timeMs) {
+            return new PendingPoints.Point(index, source.log().endOffset(), timeMs, uptimeMs.getAsLong());
+        }
+
+        /** The last point has no read barrier, because the other replicas may have stopped already. */
+        boolean finish() {
+            if (destination.finalTerm().get() == 0) {
+                long leading = destination.leadingTerm();
+                long term = Math.max(leading, sampledTerm);
+                long index = Math.max(source.committedIndex(), sampledIndex);
+                ChainPoint last = source.log().pointAfter(index);
+                if (term == 0 || last == null || last.term() != term) {
+                    return true;
+                }
+                upkeepTask.stop();
+                log.add(point(index, leading != 0 || deposedMs == 0 ? clock.millis() : deposedMs));
+                destination.finalTerm().set(term);
+            }
+            logTask.start(executor);
+            return !log.hasPendingPoints() || logTask.problem() != null;
         }
 
         /** Returns whether the end of the backup can be restored, and remembers its time if so. */

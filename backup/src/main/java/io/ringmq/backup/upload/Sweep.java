@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes what no restore point within the window needs, and merges the small log objects before the window. It tells
- * time only by the store's clock, so a node with a wrong clock deletes nothing early.
+ * Deletes what no restore point within the window needs, and merges the small log objects before the window. An object
+ * is before the window only if the clocks of the store and of the nodes agree, so one wrong clock deletes nothing early.
  *
  * <p>The <em>base</em> is the newest restorable snapshot from before the window. Descriptions are deleted before the
  * objects that they need, so a sweep can be interrupted at any time.
@@ -34,17 +34,19 @@ final class Sweep {
     private final BackupId id;
     private final LogListing listing;
     private final long windowStartMs;
+    private final long nodeWindowStartMs;
     private final List<LogObject> small = new ArrayList<>();
 
     /** The end of the object before the small ones, or null. */
     private @Nullable ChainPoint beforeSmall;
 
-    Sweep(Destination destination, LogListing listing) {
+    Sweep(Destination destination, LogListing listing, long nowMs) {
         this.destination = destination;
         this.store = destination.store();
         this.id = destination.id();
         this.listing = listing;
         windowStartMs = listing.newestModifiedMs() - destination.options().windowMs();
+        nodeWindowStartMs = nowMs - destination.options().windowMs();
     }
 
     /** Sweeps, and returns the complete snapshots that stay. */
@@ -82,7 +84,7 @@ final class Sweep {
                 .map(ObjectStore.Entry::name)
                 .collect(Collectors.toSet());
         return snapshots.complete().stream()
-                .filter(snapshot -> old.contains(snapshot.name(id)))
+                .filter(snapshot -> old.contains(snapshot.name(id)) && snapshot.timeMs() <= nodeWindowStartMs)
                 .filter(snapshot -> listing.ranges().stream().anyMatch(range -> range.supports(snapshot)))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
@@ -109,7 +111,9 @@ final class Sweep {
                 return true;
             }
             if (object.end().endOffset() <= logStartOffset
-                    || (object.isEmpty() && entry.modifiedMs() < windowStartMs)) {
+                    || (object.isEmpty()
+                            && entry.modifiedMs() < windowStartMs
+                            && object.timeMs() < nodeWindowStartMs)) {
                 delete(entry.name());
             } else if (object.lastIndex() < baseIndex && !object.isEmpty()) {
                 collect(object, entry.sizeBytes());

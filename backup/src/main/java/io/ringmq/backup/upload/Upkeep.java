@@ -109,7 +109,7 @@ final class Upkeep {
     /** Sweeps. A failure, as without the right to delete, does not keep snapshots from being uploaded. */
     private void sweep(StoredSnapshots stored, LogListing listing) throws IOException {
         try {
-            snapshots = new Sweep(destination, listing).run(stored);
+            snapshots = new Sweep(destination, listing, clock.millis()).run(stored);
         } catch (ObjectStoreException e) {
             if (e.reason() != ObjectStoreException.Reason.REFUSED) {
                 throw e;

@@ -16,7 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PointSelectorTest {
-    private final MemoryObjectStore store = new MemoryObjectStore(() -> 0);
+    private long storeMs;
+    private final MemoryObjectStore store = new MemoryObjectStore(() -> storeMs);
 
     private RestorePoints backup(long origin, long beginMs, long lastUploadMs) throws IOException {
         BackupId id = new BackupId("ring-a", origin, beginMs * 1000);
@@ -51,5 +52,16 @@ class PointSelectorTest {
         BackupException refusal =
                 assertThrows(BackupException.class, () -> PointSelector.pointAt(backup.points(), 8_999));
         assertTrue(String.valueOf(refusal.getMessage()).endsWith("is 1970-01-01T00:00:09Z"));
+    }
+
+    @Test
+    void anIncarnationWhoseClockWasAheadIsNotPassedOver() throws IOException {
+        RestorePoints first = backup(1, 100, 200);
+        storeMs = 100_000;
+        List<RestorePoints> backups = List.of(first, backup(1, 900_000, 900_100));
+
+        assertEquals(first, PointSelector.backupAt(backups, 50_000));
+        BackupException refusal = assertThrows(BackupException.class, () -> PointSelector.backupAt(backups, 200_000));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("a clock was wrong; choose one with --incarnation"));
     }
 }

@@ -44,6 +44,7 @@ final class BackedUpRing {
     static final Faults NO_FAULTS = (call, name, effect) -> {};
 
     long nowMs = 1_000_000_000;
+    long storeClockErrorMs;
     final MemoryObjectStore store;
     final List<Member> members = new ArrayList<>();
     final List<FrameInput> history = new ArrayList<>();
@@ -54,7 +55,7 @@ final class BackedUpRing {
 
     BackedUpRing(long seed, @Nullable MemoryObjectStore shared) throws IOException {
         random = new Random(seed);
-        store = shared == null ? new MemoryObjectStore(() -> nowMs) : shared;
+        store = shared == null ? new MemoryObjectStore(() -> nowMs + storeClockErrorMs) : shared;
         for (int i = 0; i < 3; i++) {
             members.add(new Member());
         }

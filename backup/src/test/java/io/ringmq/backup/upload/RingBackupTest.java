@@ -4,13 +4,19 @@ import static io.ringmq.backup.upload.BackedUpRing.INTERVAL_MS;
 import static io.ringmq.backup.upload.BackedUpRing.NO_FAULTS;
 import static io.ringmq.backup.upload.BackedUpRing.WINDOW_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.backup.format.BackupException;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.Gap;
+import io.ringmq.backup.format.LogEnd;
 import io.ringmq.backup.format.LogObject;
 import io.ringmq.backup.format.RestorePoints;
 import io.ringmq.backup.format.SnapshotObject;
+import io.ringmq.backup.restore.PointSelector;
+import io.ringmq.backup.restore.PointSelector.TimeSource;
 import io.ringmq.backup.store.MemoryObjectStore.Call;
 import io.ringmq.backup.store.MemoryObjectStore.Faults;
 import io.ringmq.backup.store.ObjectStoreException;
@@ -22,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -349,5 +357,156 @@ class RingBackupTest {
 
         ring.assertComplete();
         assertEquals(List.of(), Gap.list(ring.store, ring.id));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100 * WINDOW_MS, -100 * WINDOW_MS})
+    void wrongTimesFromTheStoreExpireNothing(long errorMs) throws IOException {
+        ring.run(100, 100);
+        LogObject first = ring.points().points().get(0);
+        for (int i = 0; i < 4; i++) {
+            ring.leader().retainFrom(0);
+            ring.storeClockErrorMs = i == 1 ? errorMs : 0;
+            ring.run(110, 100);
+        }
+
+        assertEquals(first, ring.points().points().get(0));
+    }
+
+    @Test
+    void anUploaderThatNeverCatchesUpStillWritesPoints() throws IOException {
+        ring.run(20, 100);
+        int before = ring.points().points().size();
+        Member leader = ring.leader();
+        ring.members.retainAll(List.of(leader));
+        AtomicInteger uploads = new AtomicInteger();
+        leader.faults = (call, name, effect) -> {
+            if (call == Call.PUT && name.startsWith(ring.id.logDirectory())) {
+                if (uploads.incrementAndGet() > 3) {
+                    AWAY.before(call, name, effect);
+                }
+                // The ring writes more during each upload than one object holds.
+                for (int i = 0; i < FrameRange.MAX_BYTES / 60_000 + 40; i += 10) {
+                    IntStream.range(0, 10).forEach(entry -> ring.write(60_000));
+                    ring.run(1, 0);
+                }
+            }
+        };
+        ring.run(5, 100);
+
+        List<LogObject> points = ring.points().points();
+        assertEquals(before + 3, points.size());
+        ring.assertRestores(ring.points(), points.get(points.size() - 1));
+    }
+
+    @Test
+    void theLossOfTheLastObjectsIsNoticed() throws IOException {
+        ring.run(30, 100);
+        List<String> names = names("log/");
+        ring.store.delete(names.get(names.size() - 1));
+
+        String problems = PointSelector.problems(ring.points()).toString();
+        assertTrue(problems.contains("whose objects are missing; --at"), problems);
+        assertThrows(BackupException.class, () -> PointSelector.pointAt(ring.points(), PointSelector.LATEST));
+        ring.run(120, 0);
+        assertEquals(List.of(), PointSelector.problems(ring.points()));
+    }
+
+    @Test
+    void theLossOfTheFirstObjectsIsNoticedAlthoughLaterPointsRemain() throws IOException {
+        ring.run(30, 10_000);
+        ring.leader().retainFrom(ring.leader().backup.pendingOffset());
+        ring.run(120, 100);
+        ring.store.delete(names("log/").get(0));
+
+        assertFalse(ring.points().points().isEmpty());
+        String problems = PointSelector.problems(ring.points()).toString();
+        assertTrue(problems.contains("lacks the log up to entry"), problems);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100_000, -100_000})
+    void aTimeIsRefusedWhereALeadersClockWasWrong(long errorMs) throws IOException {
+        ring.run(200, 100);
+        ring.elect(1);
+        ring.leader().clockErrorMs = errorMs;
+        ring.run(200, 100);
+
+        long timeMs = ring.nowMs - 150_000;
+        RestorePoints points = ring.points();
+
+        String message = String.valueOf(assertThrows(BackupException.class, () -> PointSelector.pointAt(points, timeMs))
+                .getMessage());
+        assertTrue(message.contains("a leader's clock was " + (errorMs > 0 ? "ahead" : "behind")), message);
+        LogObject byStore = PointSelector.pointAt(points, timeMs, TimeSource.STORE);
+        long lostMs = timeMs - ring.committedAtMs.get((int) byStore.lastIndex() - 1);
+        assertTrue(lostMs >= 0 && lostMs <= INTERVAL_MS + 2000, "" + lostMs);
+        assertEquals(points.at(timeMs), PointSelector.pointAt(points, timeMs, TimeSource.NODES));
+        assertEquals(points.at(ring.nowMs - 350_000), PointSelector.pointAt(points, ring.nowMs - 350_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastLeaderUploadsItsLastEntriesWhenItStops(boolean hasLostItsQuorum) throws IOException {
+        ring.run(20, 100);
+        ring.write(100);
+        Member leader = ring.leader();
+        List<String> before = names("");
+        assertTrue(ring.members.get(1).backup.finish());
+        assertEquals(before, names(""));
+        leader.leadingTerm = hasLostItsQuorum ? 0 : leader.leadingTerm;
+
+        assertTrue(leader.backup.finish());
+
+        LogObject last = PointSelector.pointAt(ring.points(), PointSelector.LATEST);
+        assertEquals(ring.history.size(), last.lastIndex());
+        ring.assertRestores(ring.points(), last);
+    }
+
+    @Test
+    void aStopLeavesTheUploadToASuccessorAndDoesNotWaitForAFailingStore() {
+        ring.run(20, 100);
+        List<String> before = names("");
+        ring.elect(1);
+        assertTrue(ring.members.get(0).backup.finish());
+        ring.setFaults(AWAY);
+
+        assertTrue(ring.leader().backup.finish());
+        assertProblem("the store is away", ring.leader());
+        assertEquals(before, names(""));
+    }
+
+    @Test
+    void aLongOutageKeepsPointsFromAllOfIt() throws IOException {
+        ring.run(20, 100);
+        long startMs = ring.nowMs;
+        ring.setFaults(AWAY);
+        for (int i = 0; i < 15 * PendingPoints.CAPACITY; i++) {
+            ring.nowMs += INTERVAL_MS;
+            ring.run(1, 8);
+        }
+        ring.setFaults((call, name, effect) -> {
+            if (call == Call.DELETE) {
+                AWAY.before(call, name, effect);
+            }
+        });
+        ring.run(5, 0);
+
+        long previousMs = startMs;
+        for (LogObject point : ring.points().points()) {
+            assertTrue(point.timeMs() - previousMs < 40 * INTERVAL_MS, point::toString);
+            previousMs = point.timeMs();
+        }
+        assertTrue(previousMs > ring.nowMs - 2 * INTERVAL_MS);
+    }
+
+    @Test
+    void aDamagedEndIsReportedAndRewritten() throws IOException {
+        ring.run(20, 100);
+        ring.store.flipBit(LogEnd.name(ring.id), 8 * 18);
+
+        assertTrue(PointSelector.problems(ring.points()).toString().contains("END is damaged"));
+        ring.run(10, 100);
+        assertEquals(List.of(), PointSelector.problems(ring.points()));
     }
 }
