@@ -85,7 +85,10 @@ final class BackupCommand {
         if (last != null) {
             Duration age = Duration.ofMillis(Math.max(0, session.clock().millis() - last.timeMs()));
             table.row(points.backup().ring(), incarnation(points), time(last), age);
-            if (age.compareTo(maxAge) > 0) {
+            if (last.timeMs() - session.clock().millis() > PointSelector.CLOCK_TOLERANCE_MS) {
+                problems.add("the last restore point of ring " + points.backup().ring()
+                        + " is in the future; check the clocks of its leader and of this machine");
+            } else if (age.compareTo(maxAge) > 0) {
                 problems.add("the last restore point of ring " + points.backup().ring() + " is "
                         + session.output().format(age) + " old; 'ringmq admin status' names the cause");
             }

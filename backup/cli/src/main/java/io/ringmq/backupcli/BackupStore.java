@@ -86,8 +86,18 @@ final class BackupStore implements AutoCloseable {
         List<RestorePoints> backups = new ArrayList<>();
         for (BackupId id : named.isEmpty() ? all : named) {
             backups.add(list(id));
+            requireHeap(backups);
         }
         return backups;
+    }
+
+    /** Fails if listings take so much of the heap that another one, or a download, might not fit. */
+    static void requireHeap(List<RestorePoints> listings) throws BackupException {
+        if (listings.stream().mapToLong(points -> points.log().heapBytes()).sum()
+                > Runtime.getRuntime().maxMemory() / 2) {
+            throw new BackupException(
+                    "these backups have too many objects for one command; choose fewer with --ring and --incarnation");
+        }
     }
 
     RestorePoints list(BackupId backup) throws IOException {

@@ -10,9 +10,8 @@ import io.ringmq.store.commitlog.FrameType;
 import io.ringmq.store.record.MalformedRecordException;
 import io.ringmq.store.record.RecordReader;
 import java.io.IOException;
+import java.util.AbstractList;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,12 +34,23 @@ final class DeletionSearch {
 
     /** Returns the index of the entry with the deletion, given consecutive objects in the order of the log. */
     OptionalLong find(BackupReader reader, List<LogObject> log, long lastIndex) throws IOException {
-        List<LogObject> lastFirst = new ArrayList<>(log);
-        Collections.reverse(lastFirst);
+        List<LogObject> lastFirst = new AbstractList<>() {
+            @Override
+            public LogObject get(int position) {
+                return log.get(log.size() - 1 - position);
+            }
+
+            @Override
+            public int size() {
+                return log.size();
+            }
+        };
+        long unread = lastIndex;
         OptionalLong found = OptionalLong.empty();
         try (BackupReader.LogObjects objects = reader.open(lastFirst)) {
             for (int i = 0; i < lastFirst.size(); i++) {
-                long upTo = i == 0 ? lastIndex : lastFirst.get(i - 1).afterIndex();
+                long upTo = unread;
+                unread = Math.min(unread, lastFirst.get(i).afterIndex());
                 events.clear();
                 objects.read(
                         i,

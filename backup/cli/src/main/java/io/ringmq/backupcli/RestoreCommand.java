@@ -1,8 +1,10 @@
 package io.ringmq.backupcli;
 
 import io.ringmq.backup.format.LogObject;
+import io.ringmq.backup.format.LogObjectList;
 import io.ringmq.backup.format.RestorePoints;
 import io.ringmq.backup.restore.PointSelector;
+import io.ringmq.backup.restore.PointSelector.TimeSource;
 import io.ringmq.backup.store.ObjectStoreException;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.cli.session.CliException;
@@ -28,6 +30,9 @@ import picocli.CommandLine.Option;
             "Repeat the command to resume it."
         })
 final class RestoreCommand implements Callable<Integer> {
+    /** More than the time between two restore points of an idle ring. */
+    private static final long NOTED_DISTANCE_MS = 120_000;
+
     private final Session session;
 
     @Mixin
@@ -39,6 +44,12 @@ final class RestoreCommand implements Callable<Integer> {
             description = "use the last restore point at or before this time, such as 15m or 2026-12-24T18:00"
                     + " (default: the last point, or the deletion of --topic)")
     private @Nullable Instant at;
+
+    @Option(
+            names = "--clock",
+            paramLabel = "nodes|store",
+            description = "the clock that --at refers to, if the two disagree")
+    private TimeSource clock = TimeSource.BOTH;
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "restore only the messages of this topic")
     private @Nullable String topic;
@@ -97,7 +108,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw CliException.usage("--drop-log-up-to needs one --ring; restore the other rings separately");
         }
         if (at != null && at.isAfter(session.clock().instant())) {
-            throw CliException.usage("--at " + at + " is in the future; check its time zone");
+            throw CliException.usage("--at " + at + " is in the future; check its time zone and this machine's clock");
         }
     }
 
@@ -111,9 +122,23 @@ final class RestoreCommand implements Callable<Integer> {
                 throw new CliException("ring " + ring + " has no snapshot after entry " + dropUpTo
                         + ", so a restore needs that entry; lower --drop-log-up-to");
             }
-            LogObject point = PointSelector.pointAt(points, timeMs);
+            LogObject point = PointSelector.pointAt(points, timeMs, clock);
+            noteDistance(points, point);
             chosen.add(new RingPoint(points, points.plans(point).toList()));
+            BackupStore.requireHeap(chosen.stream().map(RingPoint::backup).toList());
         }
         return chosen;
+    }
+
+    /** Tells the operator if the ring went on writing for long between the chosen point and the requested time. */
+    private void noteDistance(RestorePoints points, LogObject point) {
+        LogObjectList all = points.points();
+        int next = all.firstAfter(point.lastIndex());
+        if (at != null && next < all.size() && at.toEpochMilli() - point.timeMs() > NOTED_DISTANCE_MS) {
+            session.output()
+                    .note("ring " + points.backup().ring() + " has no restore point between "
+                            + BackupCommand.time(point) + " and " + BackupCommand.time(all.get(next))
+                            + "; the earlier one is used");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ringmq.backupcli;
 
+import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.cli.session.CliException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Copies a topic from offline rings into a new topic of the running rings with the same names. The new topic has the
@@ -80,11 +82,7 @@ final class TopicCopy {
         for (OfflineRing ring : rings) {
             try (Admin admin = admin(ring.name())) {
                 long messages = copyMessages(admin, ring);
-                table.row(
-                        newTopic,
-                        ring.name(),
-                        messages,
-                        config(ring).compacted() ? Set.of() : copyOffsets(admin, ring));
+                table.row(newTopic, ring.name(), messages, copyOffsets(admin, ring));
             }
         }
         rings.forEach(this::complete);
@@ -172,21 +170,53 @@ final class TopicCopy {
         return count;
     }
 
-    /** Moves the groups that still exist to the messages at which they stood, and returns their names. */
+    /** Moves the groups to the messages at which they stood, and returns their names. */
     private Set<String> copyOffsets(Admin admin, OfflineRing ring) {
-        Set<String> groups = new TreeSet<>(ring.state().groupsConsuming(topic));
-        groups.removeIf(group -> !admin.groups().exists(group));
-        for (String group : groups) {
-            for (int queueId : ring.state().usedQueues(topic)) {
-                long first = ring.state().minOffset(topic, queueId);
-                long next = Math.min(
-                        ring.firstUnconsumed(group, topic, queueId),
-                        ring.state().maxOffset(topic, queueId));
-                var unused = admin.groups()
-                        .reset(group, newTopic, ResetTarget.offset(ring.name(), queueId, Math.max(0, next - first)));
+        SharedState state = ring.state();
+        Set<String> groups = new TreeSet<>(state.groupsConsuming(topic));
+        state.groups().stream()
+                .map(GroupConfig::name)
+                .filter(group -> state.hasExpired(group, topic))
+                .forEach(groups::add);
+        for (TopicDescription.QueueRange copy :
+                admin.topics().describe(newTopic).queues()) {
+            // One offset is enough to make a group start at the first message of the empty queues.
+            if (copy.endOffset() > 0 || copy.queue() == 0) {
+                for (String group : groups) {
+                    long offset = copy.endOffset() - unconsumed(ring, group, copy.queue());
+                    reset(admin, ring, group, ResetTarget.offset(ring.name(), copy.queue(), offset));
+                }
             }
         }
         return groups;
+    }
+
+    private long unconsumed(OfflineRing ring, String group, int queueId) {
+        long next = Math.max(
+                ring.firstUnconsumed(group, topic, queueId), ring.state().minOffset(topic, queueId));
+        if (!config(ring).compacted()) {
+            return Math.max(0, ring.state().maxOffset(topic, queueId) - next);
+        }
+        LongAdder count = new LongAdder();
+        ring.read(topic, queueId, next, message -> count.increment());
+        return count.sum();
+    }
+
+    /** A group that existed only through its offsets in the topic has vanished with the topic, and is created again. */
+    private void reset(Admin admin, OfflineRing ring, String group, ResetTarget target) {
+        try {
+            var unused = admin.groups().reset(group, newTopic, target);
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.NOT_FOUND) {
+                throw e;
+            }
+            if (admin.groups().create(group) && ring.state().group(group) != null) {
+                session.output()
+                        .note("group '" + group + "' no longer existed in " + ring.name()
+                                + ", and now has default settings");
+            }
+            var unused = admin.groups().reset(group, newTopic, target);
+        }
     }
 
     private void complete(OfflineRing ring) {

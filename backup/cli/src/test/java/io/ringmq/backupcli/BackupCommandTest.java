@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.LogObject;
 import io.ringmq.backup.format.RestorePoints;
+import io.ringmq.backup.format.SnapshotObject;
 import io.ringmq.backup.restore.PointSelector;
 import io.ringmq.backup.store.FileObjectStore;
 import io.ringmq.backup.store.ObjectStore;
@@ -18,6 +19,7 @@ import io.ringmq.client.compression.Compression;
 import io.ringmq.client.consumer.ReceivedMessage;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
+import io.ringmq.client.reader.Reader;
 import io.ringmq.client.table.Tables;
 import io.ringmq.client.transaction.Decision;
 import io.ringmq.client.transaction.TransactionalProducer;
@@ -31,6 +33,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,8 @@ class BackupCommandTest {
     private List<String> earlierOrders;
     private List<String> orders;
     private List<String> unconsumed;
+    private List<String> uncommitted;
+    private List<String> uncachedIds;
 
     @BeforeAll
     void backUpAndDelete(@TempDir Path temporary) throws IOException {
@@ -71,9 +77,39 @@ class BackupCommandTest {
         admin.groups().reset("billing", "orders", ResetTarget.time(earlier));
         orders = describe(node.read("orders", "tests"));
         unconsumed = describe(node.read("orders", "billing"));
+        // Nothing but their offsets in the topic makes these groups exist.
+        commit("orders", "passing", 5);
+        uncommitted = describe(node.read("orders", "passing"));
+        admin.topics().createCompacted("prices", TopicOptions.none().withQueues(1));
+        try (Producer producer = Producer.builder()
+                .nameservers(node.nameserver)
+                .timeout(TestNode.TIMEOUT)
+                .build()) {
+            IntStream.range(0, 20)
+                    .forEach(i -> producer.send(Message.of("prices", "p" + i).withKeys("k" + i)));
+        }
+        commit("prices", "cache", 3);
+        uncachedIds = ids(node.read("prices", "cache"));
+        admin.topics().delete("prices");
         admin.topics().delete("orders");
         admin.tables().delete("stock");
         var unused = awaitPoints();
+    }
+
+    /** Commits the offset of a group in each queue, as its consumer would. */
+    private void commit(String topic, String group, int offset) {
+        try (Reader reader = Reader.builder()
+                .nameservers(node.nameserver)
+                .group(group)
+                .topic(topic)
+                .timeout(TestNode.TIMEOUT)
+                .open()) {
+            reader.commit(reader.queues().stream().collect(Collectors.toMap(queue -> queue, queue -> (long) offset)));
+        }
+    }
+
+    private static List<String> ids(List<ReceivedMessage> messages) {
+        return messages.stream().map(ReceivedMessage::messageId).toList();
     }
 
     private void send(int first) {
@@ -162,6 +198,8 @@ class BackupCommandTest {
 
         assertEquals(orders, describe(node.read("back", "new")));
         assertEquals(unconsumed, describe(node.read("back", "billing")));
+        assertTrue(uncommitted.size() < orders.size());
+        assertEquals(uncommitted, describe(node.read("back", "passing")));
         admin.topics()
                 .describe("back")
                 .settings()
@@ -173,6 +211,13 @@ class BackupCommandTest {
         node.backup("restore --topic never --as other --at now").fails(1, "no ring had a topic 'never'");
         node.backup("restore --topic orders --as ../up").fails(1, "../up");
         node.backup("restore --topic orders").fails(2, "--as");
+    }
+
+    @Test
+    void theGroupsOfACompactedTopicContinueWhereTheyStood() {
+        node.backup("restore --topic prices --as prices2").ok();
+        assertTrue(uncachedIds.size() < 20);
+        assertEquals(uncachedIds, ids(node.read("prices2", "cache")));
     }
 
     @Test
@@ -213,6 +258,7 @@ class BackupCommandTest {
             restored.backup(restore + " --set segmentBytes=32MiB").fails(1, "segmentBytes=16MiB");
             restored.backup("restore --at 2020-01-01").fails(1, "no restore point at or before");
             restored.backup(restore + " --dry-run").ok();
+            restored.backup(restore + " --dry-run --clock store").ok();
             assertFalse(Files.exists(restored.dataDir));
             failOnDamage(restored, restore);
             restored.backup(restore).ok();
@@ -255,5 +301,46 @@ class BackupCommandTest {
                 String.valueOf(assertThrows(IOException.class, restored::start).getMessage())
                         .contains("unfinished restore"));
         Files.write(object, intact);
+
+        for (String files : List.of("ring-0/raft", "ring_1/state")) {
+            Path original =
+                    Files.createDirectories(restored.dataDir.resolve(files)).resolve("moved-back");
+            Files.writeString(original, "the only copy");
+            restored.backup(restore).fails(1, "never overwrites");
+            restored.backup(restore + " --ring ring@1").fails(1, "never overwrites");
+            Files.delete(original);
+            Files.delete(restored.dataDir.resolve(files));
+        }
+    }
+
+    @Test
+    void aNodeThatStopsUploadsItsLastEntries(@TempDir Path own) throws IOException {
+        try (TestNode stopped = new TestNode(own, "stopped", "backupIntervalMs=600000")) {
+            stopped.start();
+            Polling.until(
+                    "the first snapshots", () -> countWithSnapshot(new FileObjectStore(own.resolve("backup"))) == 2);
+            try (Admin ofStopped = stopped.admin()) {
+                ofStopped.topics().create("last");
+            }
+        }
+        try (TestNode restored = new TestNode(own, "restored")) {
+            restored.backup("restore").ok();
+            restored.start();
+            try (Admin ofRestored = restored.admin()) {
+                assertEquals(2, ofRestored.topics().describe("last").settings().size());
+            }
+        }
+    }
+
+    private static int countWithSnapshot(ObjectStore store) {
+        try {
+            int count = 0;
+            for (BackupId backup : BackupId.list(store)) {
+                count += SnapshotObject.list(store, backup).isEmpty() ? 0 : 1;
+            }
+            return count;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

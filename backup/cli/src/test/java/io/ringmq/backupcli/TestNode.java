@@ -53,6 +53,10 @@ final class TestNode implements AutoCloseable {
     }
 
     TestNode(Path dir, String id) throws IOException {
+        this(dir, id, "backupIntervalMs=1000");
+    }
+
+    TestNode(Path dir, String id, String interval) throws IOException {
         int nameserverPort = FreePorts.take();
         this.dir = dir;
         nameserver = "127.0.0.1:" + nameserverPort;
@@ -71,7 +75,7 @@ final class TestNode implements AutoCloseable {
                         "segmentBytes=16MiB",
                         "flush=async",
                         "backupUrl=file:" + dir.resolve("backup"),
-                        "backupIntervalMs=1000"));
+                        interval));
     }
 
     void start() throws IOException {

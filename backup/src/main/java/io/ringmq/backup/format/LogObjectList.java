@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * An unmodifiable list of log objects, by last index and then by time. A backup can have millions, so they are held in
- * delta-encoded blocks, at about 16 bytes each. Access is fastest in sequence. Not thread-safe.
+ * delta-encoded blocks, at about 20 bytes each. Access is fastest in sequence. Not thread-safe.
  */
 public final class LogObjectList extends AbstractList<LogObject> implements RandomAccess {
     private static final int BLOCK_OBJECTS = Long.SIZE;

@@ -20,6 +20,9 @@ public final class RingBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RingBackup.class);
     private static final long MAX_TICK_MS = 1_000;
 
+    /** Entries can still be committed during the last upload, so a stopping leader repeats it. */
+    private static final int MAX_FINAL_POINTS = 3;
+
     private final ObjectStore store;
     private final BackupSource source;
     private final BackupOptions options;
@@ -93,8 +96,8 @@ public final class RingBackup implements AutoCloseable {
     }
 
     /**
-     * Uploads the last entries if this replica was the ring's last leader. Poll it when the replica no longer serves
-     * clients, until it returns true: then the upload has ended, has failed, or is another leader's task.
+     * Uploads the last entries if this replica was the ring's last leader. One thread polls it before the replica closes,
+     * until it returns true: then the upload has ended, has failed, or is another leader's task.
      */
     public boolean finish() {
         Incarnation incarnation = incarnation();
@@ -125,6 +128,8 @@ public final class RingBackup implements AutoCloseable {
 
         /** The time at which the replica was first seen not to lead any more, or 0. */
         private volatile long deposedMs;
+
+        private int finalPoints;
 
         Incarnation(Destination destination) {
             this.destination = destination;
@@ -171,20 +176,25 @@ public final class RingBackup implements AutoCloseable {
 
         /** The last point has no read barrier, because the other replicas may have stopped already. */
         boolean finish() {
-            if (destination.finalTerm().get() == 0) {
+            if (finalPoints == 0 || (!log.hasPendingPoints() && finalPoints < MAX_FINAL_POINTS)) {
                 long leading = destination.leadingTerm();
                 long term = Math.max(leading, sampledTerm);
                 long index = Math.max(source.committedIndex(), sampledIndex);
                 ChainPoint last = source.log().pointAfter(index);
-                if (term == 0 || last == null || last.term() != term) {
+                if (term == 0 || last == null || last.term() != term || (finalPoints > 0 && index == sampledIndex)) {
                     return true;
                 }
                 upkeepTask.stop();
                 log.add(point(index, leading != 0 || deposedMs == 0 ? clock.millis() : deposedMs));
+                sampledIndex = index;
+                finalPoints++;
                 destination.finalTerm().set(term);
+                logTask.start(executor);
+                return false;
             }
+            boolean over = !log.hasPendingPoints() && finalPoints == MAX_FINAL_POINTS;
             logTask.start(executor);
-            return !log.hasPendingPoints() || logTask.problem() != null;
+            return over || logTask.problem() != null;
         }
 
         /** Returns whether the end of the backup can be restored, and remembers its time if so. */

@@ -10,10 +10,12 @@ import io.ringmq.backup.store.MemoryObjectStore;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.store.commitlog.ChainPoint;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Entries have 100 bytes here, and the time of a point is 1000 times its index. */
@@ -144,5 +146,31 @@ class RestorePointsTest {
 
         assertEquals(all, BackupId.list(store));
         assertEquals(List.of(), points());
+    }
+
+    /** The longest window at the shortest interval has three million objects. */
+    @Test
+    void aListingTakesFewBytesForEachObjectAndReturnsThemUnchanged() throws IOException {
+        Random random = new Random(2);
+        List<LogObject> written = new ArrayList<>();
+        ChainPoint end = new ChainPoint(1L << 40, 9, 0, 1L << 50);
+        for (int i = 0; i < 6400; i++) {
+            ChainPoint next = new ChainPoint(
+                    end.index() + 1 + random.nextInt(5000),
+                    9,
+                    random.nextInt(),
+                    end.endOffset() + random.nextInt(32 << 20));
+            written.add(new LogObject(end.index(), end.endOffset(), next, 1_800_000_000_000L + i * 1000L));
+            store.put(written.get(i).name(ID), Content.of(new byte[0]));
+            end = next;
+        }
+
+        LogObjectList log = RestorePoints.read(store, ID).log();
+
+        assertEquals(written, log);
+        assertTrue(log.heapBytes() <= 20L * written.size(), "" + log.heapBytes());
+        Predicate<LogObject> some = object -> object.end().headerCrc() % 50 == 0;
+        assertEquals(written.stream().filter(some).toList(), log.filter(some));
+        assertEquals(101, log.firstAfter(written.get(100).lastIndex()));
     }
 }

@@ -456,6 +456,9 @@ class RingBackupTest {
         assertEquals(before, names(""));
         leader.leadingTerm = hasLostItsQuorum ? 0 : leader.leadingTerm;
 
+        assertFalse(leader.backup.finish());
+        ring.write(100);
+        assertFalse(leader.backup.finish());
         assertTrue(leader.backup.finish());
 
         LogObject last = PointSelector.pointAt(ring.points(), PointSelector.LATEST);
@@ -471,6 +474,7 @@ class RingBackupTest {
         assertTrue(ring.members.get(0).backup.finish());
         ring.setFaults(AWAY);
 
+        assertFalse(ring.leader().backup.finish());
         assertTrue(ring.leader().backup.finish());
         assertProblem("the store is away", ring.leader());
         assertEquals(before, names(""));

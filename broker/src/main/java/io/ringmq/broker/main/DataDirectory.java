@@ -172,7 +172,8 @@ final class DataDirectory implements AutoCloseable {
     static void requireNoRestoreInProgress(Path root) throws IOException {
         if (Files.exists(root.resolve(RESTORING))) {
             throw new IOException("dataDir " + root.toAbsolutePath()
-                    + " has an unfinished restore; repeat 'ringmq backup restore', or empty the directory");
+                    + " has an unfinished restore; repeat 'ringmq backup restore'. To start with the rings' own"
+                    + " data instead, or with empty rings, delete the file " + RESTORING);
         }
     }
 

@@ -54,6 +54,8 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
                 "0",
                 "segmentBytes",
                 "64MiB",
+                "backupUrl",
+                "file:" + directory.toAbsolutePath().resolve("backup"),
                 // A workstation's disk is often permanently close to full.
                 "diskSpaceWarningLevelRatio",
                 "100",
@@ -138,6 +140,7 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
                 .httpPort()
                 .ifPresent(http -> text.append("  Console     http://" + HOST + ":" + http + "/\n"));
         config.adminKeyFile().ifPresent(key -> text.append("  Admin key   " + key + " (to log in to the console)\n"));
+        config.storage().backup().url().ifPresent(url -> text.append("  Backup      " + url + "\n"));
         text.append(
                 "  Data, log   " + directory + (temporary ? " (deleted at the end; --data-dir DIR keeps them)" : ""));
         return text + "\n\nIn another terminal:\n\n"

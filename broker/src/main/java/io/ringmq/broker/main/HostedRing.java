@@ -21,6 +21,7 @@ final class HostedRing implements AutoCloseable {
 
     private final Ring ring;
     private final RingStorage storage;
+    private final NodeBackup backup;
     private final Closer resources;
 
     /**
@@ -28,7 +29,8 @@ final class HostedRing implements AutoCloseable {
      *
      * @param resources closes all the ring's resources, including the ring itself
      */
-    HostedRing(Ring ring, RingStorage storage, Closer resources) {
+    HostedRing(Ring ring, RingStorage storage, NodeBackup backup, Closer resources) {
+        this.backup = backup;
         this.storage = storage;
         this.ring = ring;
         this.resources = resources;
@@ -109,6 +111,7 @@ final class HostedRing implements AutoCloseable {
     /** Leaves the Raft group first, so that a successor is serving before clients lose this node. */
     @Override
     public void close() throws Exception {
+        backup.finish(ring.group().name(), ring.backup());
         ring.close();
         ring.unregister()
                 .completeOnTimeout(null, UNREGISTER_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -8,7 +8,6 @@ import io.ringmq.broker.config.ClusterMember;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.UnsafeRecovery;
-import io.ringmq.raft.snapshot.FileTree;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotFiles;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The locked data directory of a node while rings are restored into it. Until the restore is complete, the file
@@ -78,7 +78,8 @@ public final class RestoreTarget implements AutoCloseable {
     }
 
     /**
-     * Locks the directory, and begins or resumes a restore. Downloads from other backups are discarded.
+     * Locks the directory, and begins or resumes a restore. Downloads from other backups are discarded,
+     * and nothing else is ever deleted.
      *
      * @throws IOException if the node runs, or has data of one of the rings
      */
@@ -100,27 +101,34 @@ public final class RestoreTarget implements AutoCloseable {
         List<String> earlier =
                 Files.exists(root.resolve(RESTORING)) ? Files.readAllLines(root.resolve(RESTORING)) : List.of();
         List<String> wanted = backups.stream().map(BackupId::directory).toList();
-        for (BackupId backup : backups) {
-            if (hasLog(backup.ring()) && earlier.stream().noneMatch(line -> line.startsWith(backup.ring() + "/"))) {
-                throw new IOException("dataDir " + root.toAbsolutePath() + " has data of ring " + backup.ring()
-                        + ", which a restore never overwrites; move " + root.resolve(backup.ring()) + " away");
-            }
+        List<String> rings = Stream.concat(wanted.stream(), earlier.stream())
+                .flatMap(line -> config.node().rings().stream()
+                        .map(RingEndpoint::groupName)
+                        .filter(ring -> line.startsWith(ring + "/")))
+                .distinct()
+                .toList();
+        for (String ring : rings) {
+            requireNoData(ring);
         }
         data.claim(config.node().clusterName(), config.node().nodeId());
-        for (RingEndpoint endpoint : config.node().rings()) {
-            String ring = endpoint.groupName();
-            for (String line : earlier) {
-                // A ring with a log was committed by a restore that did not end, perhaps to another point.
-                if (line.startsWith(ring + "/") && (!wanted.contains(line) || hasLog(ring))) {
-                    FileTree.delete(root.resolve(ring));
-                }
+        for (String ring : rings) {
+            InstallDirectory download = data.install(ring);
+            if (download.isCommitted()
+                    || wanted.stream().noneMatch(line -> line.startsWith(ring + "/") && earlier.contains(line))) {
+                download.discard();
             }
         }
         DurableFile.write(root, RESTORING, String.join("\n", wanted) + "\n");
     }
 
-    private boolean hasLog(String ring) {
-        return Files.exists(config.node().dataDir().resolve(ring).resolve("raft"));
+    /** Files that an interrupted commit has left look like data that an operator has moved back, so both are kept. */
+    private void requireNoData(String ring) throws IOException {
+        Path root = config.node().dataDir().toAbsolutePath();
+        if (Stream.of("raft", "state", "snapshots")
+                .anyMatch(part -> Files.exists(root.resolve(ring).resolve(part)))) {
+            throw new IOException("dataDir " + root + " has data of ring " + ring
+                    + ", which a restore never overwrites; move " + root.resolve(ring) + " away");
+        }
     }
 
     /** Returns the directory into which a ring is downloaded. */
@@ -130,6 +138,9 @@ public final class RestoreTarget implements AutoCloseable {
 
     /** Makes this node the only voter of the downloaded rings, which begin a new incarnation when it starts. */
     public void commit() throws IOException {
+        for (BackupId backup : backups) {
+            requireNoData(backup.ring());
+        }
         ClusterMember self = config.node().self();
         for (BackupId backup : backups) {
             String ring = backup.ring();

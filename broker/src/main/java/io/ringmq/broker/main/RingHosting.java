@@ -100,6 +100,7 @@ final class RingHosting {
                     applier -> openGroup(
                             endpoint.groupName(), raftFiles, applier, snapshotOptions(snapshots, storage, installing)));
             resources.add(ring);
+
             ring.onLevel(data::recordLevel);
             Founders.of(config.node())
                     .check(endpoint.name(), ring.group().membership().voters());
@@ -126,7 +127,7 @@ final class RingHosting {
             RingMonitor monitor = new RingMonitor(
                     ring.group(), ring.metrics(), ring::failingNameservers, server, requests, storage::sizeBytes);
             resources.add(services.monitor().watch(endpoint.name(), monitor, ring.readiness()));
-            return new HostedRing(ring, storage, resources);
+            return new HostedRing(ring, storage, services.backup(), resources);
         } catch (IOException | RuntimeException e) {
             resources.close();
             throw e;

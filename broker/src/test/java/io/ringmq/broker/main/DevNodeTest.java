@@ -63,4 +63,10 @@ class DevNodeTest {
         var unused = AdminKey.read(usual);
         assertEquals(directory.resolve("admin.key"), node.adminKey(usual.resolve("below-a-file"), new Random(3)));
     }
+
+    @Test
+    void isBackedUpIntoItsDirectoryUnlessThatIsTurnedOff() throws IOException {
+        assertTrue(welcome(null, Map.of(), true).contains("Backup      file:" + directory.resolve("backup") + "\n"));
+        assertFalse(welcome(null, Map.of("backupUrl", "none"), true).contains("Backup"));
+    }
 }

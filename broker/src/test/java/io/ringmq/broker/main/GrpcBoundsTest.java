@@ -87,7 +87,7 @@ class GrpcBoundsTest {
             "bounds",
             1,
             new ProcessLimits(
-                    new MemoryPlan(HEAP_BYTES, 1, true, false, Optional.of(REQUEST_BYTES), Optional.empty())));
+                    new MemoryPlan(HEAP_BYTES, 1, true, false, false, Optional.of(REQUEST_BYTES), Optional.empty())));
     private final int portNumber = freePort();
     private final GrpcPort port = new GrpcPort(
             new ServerOptions("127.0.0.1", portNumber, 100, 1, REQUEST_BYTES, 120, 1, 1),

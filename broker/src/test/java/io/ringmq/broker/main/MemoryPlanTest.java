@@ -33,7 +33,7 @@ class MemoryPlanTest {
     private static final MemoryPlan SMALLEST = plan(256 * MIB, 1, true, true);
 
     private static MemoryPlan plan(long heapBytes, int rings, boolean grpc, boolean nameserver) {
-        return new MemoryPlan(heapBytes, rings, grpc, nameserver, Optional.empty(), Optional.empty());
+        return new MemoryPlan(heapBytes, rings, grpc, nameserver, false, Optional.empty(), Optional.empty());
     }
 
     /** Returns the default plans for heaps from the smallest to 64 GiB, in steps of about 3 %. */
@@ -55,6 +55,22 @@ class MemoryPlanTest {
             long freeBytes = plan.heapBytes() - plan.plannedHeapBytes();
             assertTrue(freeBytes >= Math.max(32 * MIB, plan.heapBytes() / 10), () -> plan + " leaves " + freeBytes);
         }
+    }
+
+    @Test
+    void aBackupHasSharesThatAreReportedIfTheyDoNotFit() {
+        for (MemoryPlan plan : defaultPlans()) {
+            assertTrue(withBackup(plan, 4 * plan.heapBytes()).fitsHeap(), plan::toString);
+        }
+        assertTrue(withBackup(SMALLEST, 512 * MIB).fitsHeap());
+        assertTrue(withBackup(plan(256 * MIB, 1, false, false), 256 * MIB).fitsHeap());
+        assertEquals(
+                Optional.of("give it a larger heap (-Xmx)"), NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB));
+    }
+
+    private static MemoryPlan withBackup(MemoryPlan plan, long heapBytes) {
+        return new MemoryPlan(
+                heapBytes, plan.rings(), plan.grpc(), plan.nameserver(), true, Optional.empty(), Optional.empty());
     }
 
     @Test
@@ -124,7 +140,7 @@ class MemoryPlanTest {
 
     @Test
     void settingsApplyToEachRingAndAreReportedIfTheyDoNotFit() {
-        MemoryPlan plan = new MemoryPlan(GIB, 2, true, false, Optional.of(200 * MIB), Optional.of(100 * MIB));
+        MemoryPlan plan = new MemoryPlan(GIB, 2, true, false, false, Optional.of(200 * MIB), Optional.of(100 * MIB));
 
         assertEquals(OptionalLong.empty(), plan.sharedRequestBytes());
         assertEquals(
@@ -140,6 +156,7 @@ class MemoryPlanTest {
         String page = table("share of the heap, divided among the rings", Scope.RING)
                 + table("share of the heap", Scope.NODE, Scope.GRPC, Scope.EMBEDDED_NAMESERVER)
                 + "In this example the shares add up to " + mib(SMALLEST.plannedHeapBytes()) + " MiB.\n\n"
+                + table("heap of a node with a backup, in addition", Scope.BACKUP)
                 + table("share of the direct memory", Scope.DIRECT)
                 + table("outside the JVM, for each ring, as a share of the heap", Scope.NATIVE)
                 + table("share of a separate nameserver's heap", Scope.SEPARATE_NAMESERVER);
@@ -165,6 +182,9 @@ class MemoryPlanTest {
         long minBytes = share.of(0);
         long maxBytes = share.of(1_024 * GIB);
         String percent = number(share.percent(), 2) + " %";
+        if (minBytes == maxBytes) {
+            return mib(minBytes) + " MiB";
+        }
         if (share == Share.CONNECTIONS) {
             return "the rest, up to " + percent;
         }
@@ -214,6 +234,7 @@ class MemoryPlanTest {
             case EMBEDDED_ROUTES, NAMESERVER_ROUTES ->
                 "[new topics get no route](../how-to/repair.md#refused-registrations)";
             case UNSENT -> "pulls and pops return less, or wait up to 5 s";
+            case BACKUP_CLIENT, BACKUP_BUFFERS -> "does not grow";
             case UNFLUSHED_STATE -> "the state is flushed";
         };
     }

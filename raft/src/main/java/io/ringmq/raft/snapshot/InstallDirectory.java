@@ -71,6 +71,16 @@ public final class InstallDirectory {
         return new NioDisk(install.resolve(RAFT));
     }
 
+    /** Returns whether the copy has begun to replace the group's files. */
+    public boolean isCommitted() {
+        return Files.exists(ready());
+    }
+
+    /** Deletes the copy, and leaves the group's files alone. */
+    public void discard() throws IOException {
+        FileTree.delete(install);
+    }
+
     /** Deletes the copied log. */
     public void discardLog() throws IOException {
         FileTree.delete(install.resolve(RAFT));

@@ -8,10 +8,11 @@ import java.util.OptionalLong;
 /**
  * The division of a broker's heap and direct memory. Every budget, pool and cache that grows with the load takes its
  * limit from a {@link Share}. With the default settings and a heap of at least {@link #smallestHeapBytes}, all of them
- * can be full at the same time. Immutable.
+ * can be full at the same time. A backup may need a larger heap. Immutable.
  *
  * @param grpc whether the node has a gRPC port
  * @param nameserver whether the node has an embedded nameserver
+ * @param backup whether the node has a {@code backupUrl}
  * @param givenRequestBytes the setting {@code maxRequestBytesInFlight}, or empty for {@code auto}
  * @param givenPendingBytes the setting {@code maxPendingBytes}, or empty for {@code auto}
  */
@@ -20,6 +21,7 @@ public record MemoryPlan(
         int rings,
         boolean grpc,
         boolean nameserver,
+        boolean backup,
         Optional<Long> givenRequestBytes,
         Optional<Long> givenPendingBytes) {
     private static final long MIB = 1 << 20;
@@ -43,6 +45,8 @@ public record MemoryPlan(
         GRPC,
         /** The heap of a node with an embedded nameserver. */
         EMBEDDED_NAMESERVER,
+        /** The heap of a node with a backup. */
+        BACKUP,
         /** The heap of a separate nameserver. */
         SEPARATE_NAMESERVER,
         /** The direct memory. */
@@ -88,6 +92,9 @@ public record MemoryPlan(
         GRPC_ROUTES("cache of routes for gRPC", Scope.GRPC, 0.4),
         EMBEDDED_ROUTES("routes of an embedded nameserver", Scope.EMBEDDED_NAMESERVER, 4),
 
+        /** The AWS SDK keeps 6.5 MiB once it has made each kind of request. */
+        BACKUP_CLIENT("client of the backup's store", Scope.BACKUP, 0, 8, 8),
+        BACKUP_BUFFERS("listings and uploads of the backup, for each ring", Scope.BACKUP, 0, 4, 4),
         NAMESERVER_ROUTES("routes", Scope.SEPARATE_NAMESERVER, 100.0 / 3),
         NAMESERVER_REQUESTS("requests in flight", Scope.SEPARATE_NAMESERVER, 12.5, 0, 256),
 
@@ -228,12 +235,14 @@ public record MemoryPlan(
             case REQUESTS -> sharedRequestBytes().orElse(separateRequestBytes()) / 4 * 5;
             // Raft's cache of recent entries adds up to an eighth.
             case REPLICATION -> rings * (pendingBytes() / 8 * 9);
+            case BACKUP_BUFFERS -> backup ? rings * share.of(heapBytes) : 0;
             default ->
                 switch (share.scope) {
                     case RING -> rings * share.of(ringHeapBytes());
                     case NODE -> share.of(heapBytes);
                     case GRPC -> grpc ? share.of(heapBytes) : 0;
                     case EMBEDDED_NAMESERVER -> nameserver ? share.of(heapBytes) : 0;
+                    case BACKUP -> backup ? share.of(heapBytes) : 0;
                     case SEPARATE_NAMESERVER, DIRECT, NATIVE -> 0;
                 };
         };

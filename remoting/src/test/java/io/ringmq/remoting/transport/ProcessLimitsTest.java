@@ -17,7 +17,8 @@ class ProcessLimitsTest {
     private static final long MIB = 1 << 20;
 
     private static ProcessLimits limits(long heapMib) {
-        return new ProcessLimits(new MemoryPlan(heapMib * MIB, 1, true, false, Optional.empty(), Optional.empty()));
+        return new ProcessLimits(
+                new MemoryPlan(heapMib * MIB, 1, true, false, false, Optional.empty(), Optional.empty()));
     }
 
     @Test

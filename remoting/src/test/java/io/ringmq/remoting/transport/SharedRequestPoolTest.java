@@ -17,7 +17,7 @@ class SharedRequestPoolTest {
     private static final int MIB = 1 << 20;
     private static final int TIMEOUT_MS = 15_000;
     private static final MemoryPlan PLAN =
-            new MemoryPlan(256 * MIB, 2, true, false, Optional.empty(), Optional.empty());
+            new MemoryPlan(256 * MIB, 2, true, false, false, Optional.empty(), Optional.empty());
 
     /** Two nodes that each lead the ring that the other forwards to would otherwise wait for each other. */
     @Test

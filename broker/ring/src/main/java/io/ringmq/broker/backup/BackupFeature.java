@@ -100,6 +100,14 @@ public final class BackupFeature implements Feature {
         return address != null && address.term() == group.term();
     }
 
+    /** See {@link RingBackup#finish}. An only voter also stops writing, because no successor would upload the entries. */
+    public boolean finish() {
+        if (backup != null && group.membership().voters().size() == 1) {
+            proposals.stop();
+        }
+        return backup == null || backup.finish();
+    }
+
     /** Returns the part of the log that retention must keep. */
     public BackupHold hold() {
         BackupTarget target = runtime.backup();

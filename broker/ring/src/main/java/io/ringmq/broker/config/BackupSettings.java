@@ -34,7 +34,7 @@ public record BackupSettings(Optional<StoreUrl> url, int windowHours, int interv
             "ms",
             1_000,
             600_000,
-            "Milliseconds between two restore points. Each is one upload per ring.");
+            "Milliseconds between two restore points. Each takes two requests to the store per ring.");
     private static final SettingKey<String> WHEN_DISK_FULL = SettingKey.plain(
             "backupWhenDiskFull",
             "refuse",

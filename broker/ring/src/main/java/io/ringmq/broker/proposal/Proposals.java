@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposals implements Proposer {
     private static final String RESTORING = "service not available now: the ring is starting after a restore";
+    private static final String STOPPING = "service not available now: the node is stopping";
 
     private final RaftGroup group;
     private final RingView view;
@@ -56,6 +57,7 @@ public final class Proposals implements Proposer {
     private final FeatureLevelGuard levels;
     private final RingClock clock;
     private final BooleanSupplier restoring;
+    private volatile boolean stopped;
 
     /**
      * Creates the proposer of a ring.
@@ -167,10 +169,15 @@ public final class Proposals implements Proposer {
         }
     }
 
+    /** Refuses all further records, because the ring is about to close. */
+    public void stop() {
+        stopped = true;
+    }
+
     private void submit(
             List<? extends ProposedRecord> records, Outcome<List<ApplyResult>> outcome, Executor submitExecutor) {
-        if (restoring.getAsBoolean()) {
-            refuse(outcome, Reason.UNAVAILABLE, RESTORING);
+        if (stopped || restoring.getAsBoolean()) {
+            refuse(outcome, Reason.UNAVAILABLE, stopped ? STOPPING : RESTORING);
             return;
         }
         boolean hasCost = false;

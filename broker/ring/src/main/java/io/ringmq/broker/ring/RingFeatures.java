@@ -330,7 +330,13 @@ final class RingFeatures {
 
     private void addTools(RouteAnnouncer routes, Verification verification, @Nullable AdminAccess admin) {
         all.add(new TopicFeature(
-                proposals, view, topics.creations(), versions, routes, membership.consumers()::subscribing));
+                proposals,
+                view,
+                topics.creations(),
+                versions,
+                routes,
+                membership.consumers()::subscribing,
+                commits::flush));
         all.add(new GroupConfigFeature(proposals, view, topics.creations(), versions, routes));
         all.add(new GroupExpiry(
                 proposals,

@@ -50,11 +50,13 @@ public final class TopicFeature implements Feature {
     private final TopicTable table;
     private final RouteAnnouncer routes;
     private final Function<String, Set<String>> subscribers;
+    private final Runnable flushOffsets;
 
     /**
      * Creates the feature.
      *
      * @param subscribers returns the connected groups that subscribe to a topic
+     * @param flushOffsets proposes the offsets that consumers have committed to this node
      */
     public TopicFeature(
             Proposals proposals,
@@ -62,13 +64,15 @@ public final class TopicFeature implements Feature {
             CreationPolicy creations,
             TopicTable table,
             RouteAnnouncer routes,
-            Function<String, Set<String>> subscribers) {
+            Function<String, Set<String>> subscribers,
+            Runnable flushOffsets) {
         this.proposals = proposals;
         this.view = view;
         this.creations = creations;
         this.table = table;
         this.routes = routes;
         this.subscribers = subscribers;
+        this.flushOffsets = flushOffsets;
     }
 
     @Override
@@ -150,6 +154,8 @@ public final class TopicFeature implements Feature {
 
     private List<ProposedRecord> deletion(List<String> topics) {
         topics.forEach(creations::requireUserTopic);
+        // A topic that is restored from a backup gets the offsets that precede its deletion in the log.
+        flushOffsets.run();
         return TopicRecords.delete(view, topics, subscribers);
     }
 

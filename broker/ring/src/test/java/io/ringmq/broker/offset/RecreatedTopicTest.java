@@ -183,4 +183,18 @@ class RecreatedTopicTest {
         assertEquals(ResponseCode.PULL_OFFSET_MOVED, moved.code());
         assertEquals(0, PullMessageResponseHeader.parse(moved).nextBeginOffset());
     }
+
+    @Test
+    void aCommitThatIsStillBufferedPrecedesTheDeletion() {
+        ring.handle(Command.request(
+                        RequestCode.UPDATE_CONSUMER_OFFSET,
+                        new UpdateConsumerOffsetHeader("late", "t", 0, OLD_MESSAGES))
+                .oneway());
+        delete("t");
+        ring.createTopic("t", 2);
+        send("t", 2 * OLD_MESSAGES);
+        ring.timer.advance(100);
+
+        assertEquals(0, ring.view().nextOffset("late", "t", 0));
+    }
 }
