@@ -57,6 +57,10 @@ public final class BackupReader {
         return points;
     }
 
+    Executor executor() {
+        return executor;
+    }
+
     public long segmentBytes() {
         return segmentBytes;
     }

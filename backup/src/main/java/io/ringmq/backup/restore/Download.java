@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -122,7 +124,11 @@ public final class Download {
                 .count();
         List<LogObject> missing = plan.log().subList(present, plan.log().size());
         reader.skipped(BackupReader.sizeBytes(plan.log()) - BackupReader.sizeBytes(missing));
-        append(missing, writer);
+        try {
+            append(missing, writer);
+        } finally {
+            writer.awaitForce();
+        }
         if (!writer.started) {
             log.reset(new ChainPoint(snapshot.index(), snapshot.term(), snapshot.headerCrc(), startOffset));
         }
@@ -167,6 +173,8 @@ public final class Download {
         /** Whether the log begins at or before {@code startOffset}, and reaches beyond it. */
         private boolean started;
 
+        private CompletableFuture<Void> forcing = CompletableFuture.completedFuture(null);
+
         LogWriter(Plan plan, CommitLog log) {
             this.log = log;
             this.startOffset = plan.snapshot().logStartOffset();
@@ -194,7 +202,17 @@ public final class Download {
             long before = log.endOffset();
             log.append(needed.stream().map(VerifiedFrame::entry).toList());
             if (log.endOffset() / FORCE_EVERY_BYTES != before / FORCE_EVERY_BYTES) {
-                log.force();
+                awaitForce();
+                forcing = CompletableFuture.runAsync(log::force, reader.executor());
+            }
+        }
+
+        /** Waits for the fsync that overlaps with the verification of the next frames. */
+        void awaitForce() {
+            try {
+                forcing.join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }
         }
     }
