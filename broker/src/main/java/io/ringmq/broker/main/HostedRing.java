@@ -1,5 +1,6 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.backup.upload.FinalUploads;
 import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.cluster.MemberAddresses;
@@ -21,7 +22,7 @@ final class HostedRing implements AutoCloseable {
 
     private final Ring ring;
     private final RingStorage storage;
-    private final NodeBackup backup;
+    private final FinalUploads uploads;
     private final Closer resources;
 
     /**
@@ -29,8 +30,8 @@ final class HostedRing implements AutoCloseable {
      *
      * @param resources closes all the ring's resources, including the ring itself
      */
-    HostedRing(Ring ring, RingStorage storage, NodeBackup backup, Closer resources) {
-        this.backup = backup;
+    HostedRing(Ring ring, RingStorage storage, FinalUploads uploads, Closer resources) {
+        this.uploads = uploads;
         this.storage = storage;
         this.ring = ring;
         this.resources = resources;
@@ -111,7 +112,7 @@ final class HostedRing implements AutoCloseable {
     /** Leaves the Raft group first, so that a successor is serving before clients lose this node. */
     @Override
     public void close() throws Exception {
-        backup.finish(ring.group().name(), ring.backup());
+        uploads.await(ring.group().name(), ring.backup()::finish);
         ring.close();
         ring.unregister()
                 .completeOnTimeout(null, UNREGISTER_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -4,7 +4,7 @@ import io.ringmq.backup.ObjectStores;
 import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.backup.store.StoreUrl;
 import io.ringmq.backup.upload.BackupOptions;
-import io.ringmq.broker.backup.BackupFeature;
+import io.ringmq.backup.upload.FinalUploads;
 import io.ringmq.broker.config.BackupSettings;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.runtime.BackupTarget;
@@ -12,8 +12,6 @@ import io.ringmq.server.admin.AdminKey;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +23,8 @@ final class NodeBackup implements AutoCloseable {
     /** One thread for the log, and one for snapshots and sweeps. */
     private static final int THREADS_PER_RING = 2;
 
-    /** The time that a stopping node waits for the last uploads of all its rings together. */
-    private static final long FINISH_NS = TimeUnit.SECONDS.toNanos(10);
+    final FinalUploads finalUploads = new FinalUploads();
 
-    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    private final AtomicLong finishLeftNs = new AtomicLong(FINISH_NS);
     private final BackupSettings settings;
     private final @Nullable ObjectStore store;
     private final Map<String, String> restoredSettings;
@@ -66,21 +60,6 @@ final class NodeBackup implements AutoCloseable {
                 settings.intervalMs(), TimeUnit.HOURS.toMillis(settings.windowHours()), restoredSettings);
         DutyPool threads = resources.add(new DutyPool(ring + "-backup", THREADS_PER_RING));
         return new BackupTarget(store, threads, options, settings.allowsGaps());
-    }
-
-    /** Waits for the upload of a ring's last entries. The ring must still be open. */
-    void finish(String ring, BackupFeature backup) {
-        while (!backup.finish()) {
-            if (finishLeftNs.get() <= 0) {
-                LOG.warn(
-                        "ring {}: the store is slow, so this node stops before its last entries are in the backup",
-                        ring);
-                return;
-            }
-            long startNs = System.nanoTime();
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
-            finishLeftNs.addAndGet(startNs - System.nanoTime());
-        }
     }
 
     @Override

@@ -51,11 +51,6 @@ final class NodeMemory {
         if (plan.fitsHeap()) {
             return plan.fitsDirect(directBytes) ? Optional.empty() : Optional.of("raise -XX:MaxDirectMemorySize");
         }
-        if (plan.backup()
-                && plan.givenRequestBytes().isEmpty()
-                && plan.givenPendingBytes().isEmpty()) {
-            return Optional.of("give it a larger heap (-Xmx)");
-        }
         long smallestBytes = MemoryPlan.smallestHeapBytes(plan.rings());
         return Optional.of(
                 plan.heapBytes() < smallestBytes

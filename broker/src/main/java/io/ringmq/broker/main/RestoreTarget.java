@@ -101,33 +101,29 @@ public final class RestoreTarget implements AutoCloseable {
         List<String> earlier =
                 Files.exists(root.resolve(RESTORING)) ? Files.readAllLines(root.resolve(RESTORING)) : List.of();
         List<String> wanted = backups.stream().map(BackupId::directory).toList();
-        List<String> rings = Stream.concat(wanted.stream(), earlier.stream())
-                .flatMap(line -> config.node().rings().stream()
-                        .map(RingEndpoint::groupName)
-                        .filter(ring -> line.startsWith(ring + "/")))
-                .distinct()
+        List<String> named = Stream.concat(wanted.stream(), earlier.stream()).toList();
+        List<String> rings = config.node().rings().stream()
+                .map(RingEndpoint::groupName)
+                .filter(ring -> named.stream().anyMatch(line -> line.startsWith(ring + "/")))
                 .toList();
-        for (String ring : rings) {
-            requireNoData(ring);
-        }
+        requireNoData(rings);
         data.claim(config.node().clusterName(), config.node().nodeId());
         for (String ring : rings) {
-            InstallDirectory download = data.install(ring);
-            if (download.isCommitted()
-                    || wanted.stream().noneMatch(line -> line.startsWith(ring + "/") && earlier.contains(line))) {
-                download.discard();
+            boolean resumes = wanted.stream().anyMatch(line -> line.startsWith(ring + "/") && earlier.contains(line));
+            if (!resumes || data.install(ring).isCommitted()) {
+                data.install(ring).discard();
             }
         }
         DurableFile.write(root, RESTORING, String.join("\n", wanted) + "\n");
     }
 
     /** Files that an interrupted commit has left look like data that an operator has moved back, so both are kept. */
-    private void requireNoData(String ring) throws IOException {
-        Path root = config.node().dataDir().toAbsolutePath();
-        if (Stream.of("raft", "state", "snapshots")
-                .anyMatch(part -> Files.exists(root.resolve(ring).resolve(part)))) {
-            throw new IOException("dataDir " + root + " has data of ring " + ring
-                    + ", which a restore never overwrites; move " + root.resolve(ring) + " away");
+    private void requireNoData(List<String> rings) throws IOException {
+        for (String ring : rings) {
+            Path files = config.node().dataDir().toAbsolutePath().resolve(ring);
+            if (Stream.of("raft", "state", "snapshots").map(files::resolve).anyMatch(Files::exists)) {
+                throw new IOException(files + " has data of a ring, which a restore never overwrites; move it away");
+            }
         }
     }
 
@@ -138,9 +134,7 @@ public final class RestoreTarget implements AutoCloseable {
 
     /** Makes this node the only voter of the downloaded rings, which begin a new incarnation when it starts. */
     public void commit() throws IOException {
-        for (BackupId backup : backups) {
-            requireNoData(backup.ring());
-        }
+        requireNoData(backups.stream().map(BackupId::ring).toList());
         ClusterMember self = config.node().self();
         for (BackupId backup : backups) {
             String ring = backup.ring();

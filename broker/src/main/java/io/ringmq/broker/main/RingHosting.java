@@ -127,7 +127,7 @@ final class RingHosting {
             RingMonitor monitor = new RingMonitor(
                     ring.group(), ring.metrics(), ring::failingNameservers, server, requests, storage::sizeBytes);
             resources.add(services.monitor().watch(endpoint.name(), monitor, ring.readiness()));
-            return new HostedRing(ring, storage, services.backup(), resources);
+            return new HostedRing(ring, storage, services.backup().finalUploads, resources);
         } catch (IOException | RuntimeException e) {
             resources.close();
             throw e;

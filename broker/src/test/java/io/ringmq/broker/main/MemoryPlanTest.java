@@ -64,8 +64,9 @@ class MemoryPlanTest {
         }
         assertTrue(withBackup(SMALLEST, 512 * MIB).fitsHeap());
         assertTrue(withBackup(plan(256 * MIB, 1, false, false), 256 * MIB).fitsHeap());
-        assertEquals(
-                Optional.of("give it a larger heap (-Xmx)"), NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB));
+        assertTrue(NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB)
+                .orElseThrow()
+                .contains("larger heap"));
     }
 
     private static MemoryPlan withBackup(MemoryPlan plan, long heapBytes) {
