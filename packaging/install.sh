@@ -6,6 +6,8 @@
 #   install.sh --cluster DIR [USER]  does what --node does on every host of the cluster in DIR, through ssh, as root or with sudo
 #   install.sh --uninstall           removes the program; settings, data and logs stay
 set -eu
+# The services must be able to read what root creates here.
+umask 022
 readonly HOME_DIR=/opt/ringmq
 readonly SETTINGS=/etc/ringmq
 readonly DATA=/var/lib/ringmq
@@ -43,8 +45,10 @@ main() {
       check_folder "$2"
       if is_installed "$2"; then
         echo "this node is installed already; its program and settings stay as they are"
-        want_services
-        start_services
+        if ! has_run_long ringmq-broker; then
+          want_services
+          start_services
+        fi
       else
         check_no_node
         install_here --start "$2"
@@ -112,6 +116,8 @@ install_remote() {
     tar -C "$work" -xipf - --no-same-owner
     [ "$(id -u)" -eq 0 ] || set -- sudo -n
     "$@" sh "$work/program/install.sh" --node "$work/node"'
+  # The login shell may be csh, which allows no line break between quotes.
+  script=$(printf %s "$script" | tr '\n' ';')
   # shellcheck disable=SC2029 # the script has no quote that could end its own
   { tar -C "$here" --transform 's,^\.,program,S' -cf - . && tar -C "$1" --transform 's,^\.,node,S' -chf - .; } |
     ssh -o ConnectTimeout=20 -o ServerAliveInterval=20 -- "$2" "sh -euc '$script'"
@@ -175,6 +181,8 @@ copy_program() {
   # The class archive identifies the jars by their modification times.
   cp -R --preserve=timestamps "$here/." "$HOME_DIR.new"
   chown -R 0:0 "$HOME_DIR.new"
+  # The tarball may have been unpacked with a strict umask. Other files beside the program, such as keys, keep their modes.
+  (cd "$HOME_DIR.new" && chmod -R u=rwX,go=rX VERSION bin docs lib runtime settings systemd)
   stop_services
   [ ! -e "$HOME_DIR" ] || mv "$HOME_DIR" "$HOME_DIR.old"
   mv "$HOME_DIR.new" "$HOME_DIR"
@@ -229,6 +237,13 @@ start_services() {
   for service in $services; do
     await_ready "$service"
   done
+}
+
+# Returns whether a service has run for longer than a start may take. The journal may have dropped its first lines by then.
+has_run_long() {
+  pid=$(systemctl show -p MainPID --value "$1")
+  ticks=$(sed 's/.*) //' "/proc/$pid/stat" 2>/dev/null | cut -d ' ' -f 20)
+  [ -n "$ticks" ] && [ $(($(cut -d . -f 1 /proc/uptime) - ticks / $(getconf CLK_TCK))) -gt "$READY_SECONDS" ]
 }
 
 await_ready() {
