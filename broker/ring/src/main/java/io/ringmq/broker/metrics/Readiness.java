@@ -62,7 +62,7 @@ public final class Readiness {
     @Nullable
     Problem notReadyReason(String ring, boolean requireLeader) {
         LeaderHistory leaders = group.stats().leaders();
-        if (!voter) {
+        if (!voter && !closed) {
             // No event reports the founding of a ring. A leader reads too, so that it stays ready when it steps down.
             readVoters();
         }
