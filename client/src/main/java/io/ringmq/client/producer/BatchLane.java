@@ -257,6 +257,23 @@ final class BatchLane {
         return late;
     }
 
+    /**
+     * Removes the waiting messages, and returns them after those that a paused topic has refused. They must not overtake
+     * those, and their keys may have another queue after the pause. A numbered message stays, because it may be stored.
+     */
+    private synchronized List<PendingMessage> withWaiting(List<PendingMessage> refused) {
+        List<PendingMessage> failed = new ArrayList<>(refused);
+        for (Iterator<PendingMessage> all = waiting.iterator(); all.hasNext(); ) {
+            PendingMessage message = all.next();
+            if (message.claim() == null) {
+                all.remove();
+                waitingBytes -= message.sizeBytes();
+                failed.add(message);
+            }
+        }
+        return failed;
+    }
+
     private SendException overQuota(PendingMessage message) {
         return new SendException(
                 "message " + message.message().messageId() + " to topic '" + key.topic()
@@ -306,9 +323,13 @@ final class BatchLane {
 
         private CompletableFuture<SendReceipt> send(OutgoingMessage message, long timeoutMs) {
             IdempotentSender idempotent = lanes.idempotent();
-            return idempotent == null
+            if (idempotent != null) {
+                return idempotent.send(message, batch.get(0).claim(), timeoutMs, this, this::claimed);
+            }
+            MessageQueue fixed = key.queue();
+            return fixed == null
                     ? lanes.sender().send(message, 0, timeoutMs, this)
-                    : idempotent.send(message, batch.get(0).claim(), timeoutMs, this, this::claimed);
+                    : lanes.sender().sendToQueue(message, timeoutMs, fixed);
         }
 
         private void claimed(SequenceClaim claim) {
@@ -385,6 +406,9 @@ final class BatchLane {
 
         /** Requeues the messages that are to be retried, and returns the others. */
         private List<PendingMessage> requeueRetryable(Throwable cause) {
+            if (key.queue() != null && MessageSender.isPaused(cause)) {
+                return withWaiting(batch);
+            }
             if (batch.size() == 1 || !(cause instanceof SendException e)) {
                 return batch;
             }

@@ -11,6 +11,7 @@ import io.ringmq.client.route.ClientException;
 import io.ringmq.client.route.TopicNotFoundException;
 import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.cluster.MoveEpoch;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PositionFields;
 import io.ringmq.remoting.header.SendHeaders.RecallMessageHeader;
@@ -119,6 +120,23 @@ final class MessageSender {
             BiFunction<List<MessageQueue>, Set<String>, MessageQueue> choice) {
         SingleRingChoice singleRing = SingleRingChoice.ifDeduplicated(choice, unreachable);
         return send(message, reconsumeTimes, limits(timeoutMs), singleRing, singleRing);
+    }
+
+    /**
+     * Sends one message to a queue that was selected for it. A paused topic fails the send and refreshes the route,
+     * because a retry could store the message in a queue that its key has left.
+     */
+    CompletableFuture<SendReceipt> sendToQueue(OutgoingMessage message, long timeoutMs, MessageQueue queue) {
+        SingleRingChoice singleRing = SingleRingChoice.ifDeduplicated((queues, avoided) -> queue, unreachable);
+        return send(message, 0, limits(timeoutMs), singleRing, new EndsAtPause(singleRing))
+                .exceptionallyCompose(failure -> {
+                    CompletableFuture<SendReceipt> failed = CompletableFuture.failedFuture(failure);
+                    return isPaused(unwrap(failure))
+                            ? route(message.topic(), true)
+                                    .handle((routing, routeFailure) -> failed)
+                                    .thenCompose(result -> result)
+                            : failed;
+                });
     }
 
     /** Sends one message so that at most one ring stores it, even if a response is lost. */
@@ -318,11 +336,7 @@ final class MessageSender {
             case ResponseCode.FLUSH_DISK_TIMEOUT -> SendReceipt.Durability.FLUSH_TIMEOUT;
             case ResponseCode.SLAVE_NOT_AVAILABLE -> SendReceipt.Durability.NO_REPLICA;
             case ResponseCode.FLUSH_SLAVE_TIMEOUT -> SendReceipt.Durability.REPLICA_TIMEOUT;
-            default ->
-                throw new SendException(
-                        "broker " + queue.brokerName() + " answered " + response.code() + ": " + response.remark(),
-                        response.code(),
-                        null);
+            default -> throw refusal(queue.brokerName(), response);
         };
         SendMessageResponseHeader header = SendMessageResponseHeader.parse(response);
         MessageQueue stored = new MessageQueue(queue.topic(), queue.brokerName(), header.queueId());
@@ -337,6 +351,18 @@ final class MessageSender {
                         .map(at -> new SendReceipt.Position(
                                 new MessageQueue(queue.topic(), queue.brokerName(), at.queueId()), at.queueOffset()))
                         .toList());
+    }
+
+    private static SendException refusal(String brokerName, Command response) {
+        return new SendException(
+                "broker " + brokerName + " answered " + response.code() + ": " + response.remark(),
+                response.code(),
+                null);
+    }
+
+    /** Returns whether a send has failed because a move has paused its topic. */
+    static boolean isPaused(Throwable failure) {
+        return MoveEpoch.isPaused(failure.getMessage());
     }
 
     /** Converts a failure to the exception that the caller of a send receives. */
@@ -362,6 +388,33 @@ final class MessageSender {
         }
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+
+    /** Fails a send instead of retrying it once its topic is paused. */
+    private static final class EndsAtPause implements AttemptHook {
+        private final SingleRingChoice singleRing;
+        private @Nullable SendException paused;
+
+        EndsAtPause(SingleRingChoice singleRing) {
+            this.singleRing = singleRing;
+        }
+
+        @Override
+        public void routed(TopicRouting routing) {
+            if (paused != null) {
+                throw paused;
+            }
+            singleRing.routed(routing);
+        }
+
+        @Override
+        public void attempted(Attempt attempt) {
+            singleRing.attempted(attempt);
+            Command answer = attempt.answer();
+            if (answer != null && MoveEpoch.isPaused(answer.remark())) {
+                paused = refusal(attempt.brokerName(), answer);
+            }
+        }
     }
 
     /** The attempts of one request to a topic. Each goes to the leader of the queue that was selected for it. */

@@ -6,6 +6,7 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fencing token of the commands that move topics between rings. A command raises it when it begins, and its changes
@@ -20,6 +21,11 @@ public final class MoveEpoch {
     public static final String PAUSED = "is paused while its keys move to other queues; send again later";
 
     private MoveEpoch() {}
+
+    /** Returns whether a remark, or the message of a failure, is the refusal of a paused topic. */
+    public static boolean isPaused(@Nullable String text) {
+        return text != null && text.endsWith(PAUSED);
+    }
 
     /** Returns the epoch that the settings of a ring name. */
     public static long of(Map<String, String> settings) {

@@ -179,7 +179,7 @@ final class SendPipeline {
     }
 
     private static boolean isPaused(ExecutionException failure) {
-        return String.valueOf(failure.getMessage()).endsWith(MoveEpoch.PAUSED);
+        return MoveEpoch.isPaused(failure.getMessage());
     }
 
     /**
