@@ -182,7 +182,9 @@ copy_program() {
   cp -R --preserve=timestamps "$here/." "$HOME_DIR.new"
   chown -R 0:0 "$HOME_DIR.new"
   # The tarball may have been unpacked with a strict umask. Other files beside the program, such as keys, keep their modes.
-  (cd "$HOME_DIR.new" && chmod -R u=rwX,go=rX VERSION bin docs lib runtime settings systemd)
+  for part in VERSION bin docs lib runtime settings systemd; do
+    [ ! -e "$HOME_DIR.new/$part" ] || chmod -R u=rwX,go=rX "$HOME_DIR.new/$part"
+  done
   stop_services
   [ ! -e "$HOME_DIR" ] || mv "$HOME_DIR" "$HOME_DIR.old"
   mv "$HOME_DIR.new" "$HOME_DIR"

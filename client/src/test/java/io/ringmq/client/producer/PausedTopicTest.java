@@ -94,14 +94,15 @@ class PausedTopicTest {
             routed.complete(null);
             throw new IllegalStateException("the earlier messages have their queue");
         });
-        List<CompletableFuture<SendReceipt>> sends =
-                IntStream.range(0, 3_000).mapToObj(i -> producer.sendAsync(KEYED)).toList();
+        List<CompletableFuture<SendReceipt>> sends = IntStream.range(0, 3_000)
+                .mapToObj(i -> producer.sendAsync(KEYED))
+                .toList();
         var unused = producer.sendAsync(Message.of("T", "last"), last);
         routed.join();
         responding.complete(null);
         for (CompletableFuture<SendReceipt> send : sends) {
-            String failure =
-                    String.valueOf(assertThrows(CompletionException.class, send::join).getMessage());
+            String failure = String.valueOf(
+                    assertThrows(CompletionException.class, send::join).getMessage());
             assertTrue(failure.endsWith(MoveEpoch.PAUSED), failure);
         }
     }
