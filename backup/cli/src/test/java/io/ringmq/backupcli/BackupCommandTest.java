@@ -265,6 +265,7 @@ class BackupCommandTest {
             restored.backup(restore).fails(1, "never overwrites");
 
             restored.start();
+            restored.awaitRoute("orders");
             assertEquals(earlierOrders, describe(restored.read("orders", "new")));
             try (Tables tables =
                     Tables.builder().nameservers(restored.nameserver).open()) {
@@ -326,6 +327,7 @@ class BackupCommandTest {
         try (TestNode restored = new TestNode(own, "restored")) {
             restored.backup("restore").ok();
             restored.start();
+            restored.awaitRoute("last");
             try (Admin ofRestored = restored.admin()) {
                 assertEquals(2, ofRestored.topics().describe("last").settings().size());
             }

@@ -89,6 +89,25 @@ final class TestNode implements AutoCloseable {
         });
     }
 
+    /** Waits until both rings have announced a topic. A ring can register before it has applied its log. */
+    void awaitRoute(String topic) {
+        Polling.until("the route of " + topic, () -> {
+            try (Reader reader = Reader.builder()
+                    .nameservers(nameserver)
+                    .topic(topic)
+                    .timeout(TIMEOUT)
+                    .open()) {
+                return reader.queues().stream()
+                                .map(queue -> queue.brokerName())
+                                .distinct()
+                                .count()
+                        == 2;
+            } catch (ClientException e) {
+                return false;
+            }
+        });
+    }
+
     Admin admin() {
         return Admin.builder().nameservers(nameserver).timeout(TIMEOUT).build();
     }

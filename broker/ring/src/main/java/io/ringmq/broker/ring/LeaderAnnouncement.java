@@ -18,6 +18,7 @@ import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class LeaderAnnouncement {
     private final RingSettings settings;
     private final Timer timer;
     private final Incarnations incarnations;
+    private final AtomicLong announcedTerm = new AtomicLong(-1);
 
     LeaderAnnouncement(
             RaftGroup group,
@@ -53,8 +55,17 @@ final class LeaderAnnouncement {
         this.incarnations = incarnations;
     }
 
-    /** Proposes the announcement, and retries until it is applied or the term is over. */
+    /**
+     * Proposes the announcement, and retries until it is applied or the term is over. A ring that is elected while it opens
+     * asks twice, and must not begin two incarnations.
+     */
     void announce(long term) {
+        if (announcedTerm.getAndAccumulate(term, Math::max) < term) {
+            attempt(term);
+        }
+    }
+
+    private void attempt(long term) {
         if (!group.isLeader() || group.term() != term) {
             return;
         }
@@ -126,7 +137,7 @@ final class LeaderAnnouncement {
     }
 
     private void retry(long term) {
-        Timer.Timeout unused = timer.after(RETRY_MS, () -> announce(term));
+        Timer.Timeout unused = timer.after(RETRY_MS, () -> attempt(term));
     }
 
     private List<ProposedRecord> records(long term) {

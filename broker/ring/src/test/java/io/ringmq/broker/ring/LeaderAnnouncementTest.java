@@ -15,6 +15,7 @@ import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.store.disk.MemoryDisk;
 import io.ringmq.store.state.MemoryStateStore;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,6 +52,17 @@ class LeaderAnnouncementTest {
             assertEquals(
                     otherLevel >= FeatureLevel.LEVEL_4,
                     applier.parts().shared().history().incarnation() > 0);
+        }
+    }
+
+    @Test
+    void aLeaderThatLearnsOfItsTermTwiceAnnouncesItselfOnce() {
+        try (TestRing once = new TestRing()) {
+            long lastIndex = once.group().log().lastIndex();
+
+            once.ring().leaderStarted(once.group().term());
+
+            assertEquals(lastIndex, once.group().log().lastIndex());
         }
     }
 }
