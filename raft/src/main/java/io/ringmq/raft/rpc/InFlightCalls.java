@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * The calls in flight on one connection. All methods except {@link #reserve} are confined to the connection's event
  * loop.
  *
- * <p>Deadlines are checked every {@value #SWEEP_MS} ms while there are calls. A connection that has received nothing
- * for a while although calls are pending is closed. Its network path is probably dead, and reconnecting detects that
- * sooner than TCP does.
+ * <p>Deadlines are checked every {@value #SWEEP_MS} ms while a response is due. A connection that has received
+ * nothing for a while after a call is closed, even if that call has timed out. Its network path is probably dead, and
+ * reconnecting detects that sooner than TCP does.
  */
 final class InFlightCalls implements FrameDecoder.Receiver {
 
@@ -41,6 +41,10 @@ final class InFlightCalls implements FrameDecoder.Receiver {
     private final AtomicLong inFlightBytes = new AtomicLong();
     private final Map<Integer, Call> calls = new HashMap<>();
     private long lastActivityNanos;
+
+    /** Whether a call is pending, or one has timed out since the last response. */
+    private boolean responseDue;
+
     private boolean sweeping;
     private boolean closed;
 
@@ -66,7 +70,8 @@ final class InFlightCalls implements FrameDecoder.Receiver {
             fail(call, new RemotingException("connection closed"));
             return false;
         }
-        if (calls.isEmpty()) {
+        if (!responseDue) {
+            responseDue = true;
             lastActivityNanos = idleTimeouts.nowNanos();
         }
         calls.put(correlation, call);
@@ -82,7 +87,7 @@ final class InFlightCalls implements FrameDecoder.Receiver {
     }
 
     private void sweep() {
-        if (calls.isEmpty()) {
+        if (!responseDue) {
             sweeping = false;
             return;
         }
@@ -109,6 +114,7 @@ final class InFlightCalls implements FrameDecoder.Receiver {
         }
         lastActivityNanos = idleTimeouts.nowNanos();
         Call call = calls.remove(correlation);
+        responseDue = !calls.isEmpty();
         if (call == null) {
             return; // the response arrived after its deadline
         }
@@ -124,6 +130,7 @@ final class InFlightCalls implements FrameDecoder.Receiver {
     @Override
     public void closed() {
         closed = true;
+        responseDue = false;
         onClosed.run();
         List<Call> lost = new ArrayList<>(calls.values());
         calls.clear();

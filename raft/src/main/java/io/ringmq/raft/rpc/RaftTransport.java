@@ -21,6 +21,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -40,6 +41,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,14 @@ public final class RaftTransport implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
     private static final int CONNECT_TIMEOUT_MS = 1000;
+
+    /**
+     * A follower makes no calls, so only TCP's probes tell it that a peer's host is gone. Without them it would find its
+     * connections dead just when it has to lead.
+     */
+    private static final int KEEPALIVE_SECONDS = 3;
+
+    private static final int KEEPALIVE_PROBES = 4;
     private static final int MAX_WAITING_CHECKS = 64;
     private static final int MAX_WAITING_COPIES = 64;
     private static final int MAX_ACCEPTED_CONNECTIONS = 256;
@@ -231,6 +241,9 @@ public final class RaftTransport implements AutoCloseable {
                 .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), KEEPALIVE_SECONDS)
+                .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), KEEPALIVE_SECONDS)
+                .option(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_PROBES)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS);
     }
 
