@@ -26,8 +26,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -236,7 +238,7 @@ public final class BrokerMain implements Callable<Integer> {
                 .addShutdownHook(new Thread(
                         () -> {
                             stopping.countDown();
-                            broker.drain();
+                            broker.drain(() -> haltAfter(config.stopDrainSeconds() + StopWait.HANG_SECONDS));
                             broker.close();
                             closed.run();
                             // The JVM would otherwise exit with 143, as if it had been killed.
@@ -245,6 +247,12 @@ public final class BrokerMain implements Callable<Integer> {
                         "broker-stop"));
         reporter.report(broker, stopping);
         return exitCode.get();
+    }
+
+    /** Ends a stop that hangs. A supervisor that allows for a long {@code stopWaitSec} would not do that in time. */
+    private static void haltAfter(int seconds) {
+        CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, Runnable::run)
+                .execute(() -> halt(new TimeoutException("the stop has not ended within " + seconds + " s")));
     }
 
     /**

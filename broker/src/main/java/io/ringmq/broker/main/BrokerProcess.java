@@ -477,16 +477,14 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /**
-     * Transfers leaderships, waits for at most {@code stopWaitSec} until the rings can spare this node, and continues to serve
-     * for at most {@code stopDrainSec} until clients have new routes.
-     */
-    void drain() {
+    /** Transfers leaderships, waits until the rings can spare this node, and then serves until clients have new routes. */
+    void drain(Runnable afterWait) {
         if (config.stopWaitSeconds() > 0 && config.stopDrainSeconds() > 0) {
             stop = Stop.WAITING;
             StopWait.await(
                     rings.stream().flatMap(RingSlot::departure).toList(), stopBlockers, config.stopWaitSeconds());
         }
+        afterWait.run();
         stop = Stop.LEAVING;
         drainGrpc.run();
         Draining.drain(rings.stream().flatMap(RingSlot::departure).toList(), config.stopDrainSeconds());

@@ -284,7 +284,7 @@ final class Nodes implements AutoCloseable {
     CompletableFuture<Void> signal(int node) {
         BrokerProcess process = Objects.requireNonNull(running.get(node), name(node) + " does not run");
         Runnable stop = () -> {
-            process.drain();
+            process.drain(() -> {});
             stop(node);
         };
         return CompletableFuture.runAsync(stop, task -> new Thread(task, "stop").start());

@@ -46,4 +46,14 @@ class StopWaitTest {
             hanging.complete(List.of());
         }
     }
+
+    @Test
+    void aCheckThatHangsEndsAWaitOfAWeek() {
+        CompletableFuture<List<String>> hanging = new CompletableFuture<>();
+        try {
+            StopWait.await(List.of(), first -> first ? List.of("a peer is down") : hanging.join(), 604_800, 1);
+        } finally {
+            hanging.complete(List.of());
+        }
+    }
 }
