@@ -29,6 +29,7 @@ public final class ClusterCommand {
                 .addSubcommand(new AddRingCommand(session))
                 .addSubcommand(new SpreadCommand(session))
                 .addSubcommand(new RetireRingCommand(session))
+                .addSubcommand(new CheckRingsCommand(session))
                 .addSubcommand(new RenewCommand(session))
                 .addSubcommand(new SecretsCommand(session));
     }

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * Creates the secrets that a cluster lacks, and renews its certificate. It never replaces an admin key or an authority.
  *
  * @param pods the pods that mount the secrets
+ * @param claims the claims of their volumes
  */
-record ClusterSecrets(SecretStore store, List<String> pods, Instant now) {
+record ClusterSecrets(SecretStore store, List<String> pods, List<String> claims, Instant now) {
     /** What was done with a secret. */
     enum Result {
         KEPT,
@@ -39,9 +40,17 @@ record ClusterSecrets(SecretStore store, List<String> pods, Instant now) {
     /** Makes sure that there is a secret with an admin key and a super user. */
     Result ensureAuth(String name) throws IOException {
         if (store.read(name).isPresent()) {
+            markClaims();
             return Result.KEPT;
         }
         requireNoRunningPod(name);
+        for (String claim : claims) {
+            if (store.isMarked(claim)) {
+                throw new CliException("the Secret " + name + " is missing, whose admin key encrypts the users'"
+                        + " secrets on the claim " + claim
+                        + "; restore that Secret, or delete the claims to start empty");
+            }
+        }
         store.write(
                 name,
                 Map.of(
@@ -49,7 +58,18 @@ record ClusterSecrets(SecretStore store, List<String> pods, Instant now) {
                         InitCommand.newAdminKey(),
                         ClusterFolder.SUPER_USER,
                         InitCommand.newSuperUser()));
+        markClaims();
         return Result.CREATED;
+    }
+
+    /**
+     * Marks the claims, which shows later that they have been used with an admin key. Their existence does not, because a
+     * first installation has claims before it has a key.
+     */
+    void markClaims() throws IOException {
+        for (String claim : claims) {
+            store.mark(claim);
+        }
     }
 
     /** Makes sure that there is a certificate for the hosts that has half of its life ahead. A renewal keeps the names. */

@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class KubernetesSecrets implements SecretStore {
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final int TIMEOUT_MS = 20_000;
+    private static final String CLAIMS = "/persistentvolumeclaims/";
+    private static final String MARK = "ringmq.io/needs-admin-key";
+
+    /** The controllers change a new claim several times, and each change fails a concurrent update. */
+    private static final int MARK_ATTEMPTS = 10;
 
     private final ObjectMapper json = new ObjectMapper();
     private final String url;
@@ -80,6 +85,38 @@ final class KubernetesSecrets implements SecretStore {
                         .at("/status/phase")
                         .asText()
                         .equals("Running");
+    }
+
+    @Override
+    public boolean isMarked(String claim) throws IOException {
+        return readClaim(claim).filter(KubernetesSecrets::hasMark).isPresent();
+    }
+
+    @Override
+    public void mark(String claim) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            ObjectNode object = readClaim(claim).orElse(null);
+            if (object == null || hasMark(object)) {
+                return;
+            }
+            object.withObject("/metadata/annotations").put(MARK, "true");
+            HttpURLConnection connection = send("PUT", CLAIMS + claim, object);
+            if (connection.getResponseCode() != HttpURLConnection.HTTP_CONFLICT || attempt == MARK_ATTEMPTS) {
+                response(connection, "annotate the claim " + claim);
+                return;
+            }
+        }
+    }
+
+    private static boolean hasMark(ObjectNode claim) {
+        return claim.at("/metadata/annotations").has(MARK);
+    }
+
+    private Optional<ObjectNode> readClaim(String claim) throws IOException {
+        HttpURLConnection connection = send("GET", CLAIMS + claim, null);
+        return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(response(connection, "read the claim " + claim));
     }
 
     private HttpURLConnection send(String method, String path, @Nullable ObjectNode body) throws IOException {

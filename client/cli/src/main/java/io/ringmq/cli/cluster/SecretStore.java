@@ -14,4 +14,10 @@ interface SecretStore {
 
     /** Returns whether a pod runs. A pod starts only when all its secrets exist. */
     boolean isRunning(String pod) throws IOException;
+
+    /** Returns whether a volume claim exists and has been marked. */
+    boolean isMarked(String claim) throws IOException;
+
+    /** Records on a volume claim that its data depend on an admin key. Does nothing if there is no such claim. */
+    void mark(String claim) throws IOException;
 }

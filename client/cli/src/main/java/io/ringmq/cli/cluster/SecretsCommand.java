@@ -42,6 +42,13 @@ final class SecretsCommand implements Callable<Integer> {
             description = "create no admin key or authority while one of these pods runs")
     private List<String> pods = List.of();
 
+    @Option(
+            names = "--claims",
+            paramLabel = "CLAIM",
+            split = ",",
+            description = "annotate these volume claims, and create no admin key if one is annotated already")
+    private List<String> claims = List.of();
+
     SecretsCommand(Session session) {
         this.session = session;
     }
@@ -55,10 +62,13 @@ final class SecretsCommand implements Callable<Integer> {
         ClusterSecrets secrets = new ClusterSecrets(
                 new KubernetesSecrets(session.environment().variables()),
                 pods,
+                claims,
                 session.clock().instant());
         OutputTable table = new OutputTable("secret", "result");
         if (auth != null) {
             table.row(auth, word(secrets.ensureAuth(auth)));
+        } else {
+            secrets.markClaims();
         }
         if (certificate != null && authority != null) {
             table.row(certificate, word(secrets.ensureCertificate(certificate, authority, names)));
@@ -74,9 +84,10 @@ final class SecretsCommand implements Callable<Integer> {
         if (given == 0 ? auth == null : given != 3) {
             throw CliException.usage("give --auth, or --certificate with --authority and --hosts, or both");
         }
-        for (String pod : pods) {
-            if (!pod.matches("[a-z0-9][a-z0-9.-]*")) {
-                throw CliException.usage("--pods takes names of lower-case letters, digits, '.' and '-'; not " + pod);
+        for (String name : Stream.concat(pods.stream(), claims.stream()).toList()) {
+            if (!name.matches("[a-z0-9][a-z0-9.-]*")) {
+                throw CliException.usage(
+                        "--pods and --claims take names of lower-case letters, digits, '.' and '-'; not " + name);
             }
         }
         List<String> names =

@@ -18,10 +18,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSecretsTest {
     private static final List<String> PODS = List.of("mq-0", "mq-1");
+    private static final List<String> CLAIMS = List.of("data-mq-0", "data-mq-1");
 
+    private final Set<String> marked = new HashSet<>();
     private String runningPod = "";
     private final Instant start = Instant.now();
 
@@ -49,6 +53,16 @@ class ClusterSecretsTest {
         public boolean isRunning(String pod) {
             return pod.equals(runningPod);
         }
+
+        @Override
+        public boolean isMarked(String claim) {
+            return marked.contains(claim);
+        }
+
+        @Override
+        public void mark(String claim) {
+            marked.add(claim);
+        }
     };
 
     @TempDir
@@ -56,12 +70,38 @@ class ClusterSecretsTest {
 
     @Test
     void anAdminKeyIsCreatedOnce() throws IOException {
-        assertEquals(Result.CREATED, new ClusterSecrets(store, PODS, start).ensureAuth("auth"));
+        assertEquals(Result.CREATED, new ClusterSecrets(store, PODS, CLAIMS, start).ensureAuth("auth"));
         String key = file("auth", "admin.key");
 
-        assertEquals(Result.KEPT, new ClusterSecrets(store, PODS, start).ensureAuth("auth"));
+        assertEquals(Result.KEPT, new ClusterSecrets(store, PODS, CLAIMS, start).ensureAuth("auth"));
         assertEquals(key, file("auth", "admin.key"));
         assertTrue(file("auth", "super-user.yml").startsWith("accessKey: admin\n"));
+    }
+
+    @Test
+    void aLostAdminKeyIsNotReplacedWhileOneOfItsClaimsExists() throws IOException {
+        ClusterSecrets job = new ClusterSecrets(store, PODS, CLAIMS, start);
+        job.ensureAuth("auth");
+        secrets.clear();
+        marked.remove("data-mq-0");
+
+        String message = String.valueOf(
+                assertThrows(CliException.class, () -> job.ensureAuth("auth")).getMessage());
+        assertTrue(message.contains("on the claim data-mq-1; restore that Secret"), message);
+        assertEquals(Map.of(), secrets);
+
+        marked.clear();
+        assertEquals(Result.CREATED, job.ensureAuth("auth"));
+    }
+
+    @Test
+    void replacedClaimsAreMarkedByTheNextRun() throws IOException {
+        ClusterSecrets job = new ClusterSecrets(store, PODS, CLAIMS, start);
+        job.ensureAuth("auth");
+        marked.clear();
+
+        assertEquals(Result.KEPT, job.ensureAuth("auth"));
+        assertEquals(Set.copyOf(CLAIMS), marked);
     }
 
     @Test
@@ -102,7 +142,7 @@ class ClusterSecretsTest {
         secrets.remove("authority");
         assertRefused("does not have the authority that issued it");
 
-        new ClusterSecrets(store, PODS, start).ensureCertificate("other", "authority", List.of("a"));
+        new ClusterSecrets(store, PODS, CLAIMS, start).ensureCertificate("other", "authority", List.of("a"));
         assertRefused("does not have the authority that issued it");
 
         secrets.put("authority", Map.of("tls.crt", file("authority", "tls.crt"), "tls.key", "damaged"));
@@ -117,7 +157,7 @@ class ClusterSecretsTest {
         assertEquals(Result.CREATED, ensure(0, "a"));
         secrets.clear();
 
-        assertThrows(CliException.class, () -> new ClusterSecrets(store, PODS, start).ensureAuth("auth"));
+        assertThrows(CliException.class, () -> new ClusterSecrets(store, PODS, CLAIMS, start).ensureAuth("auth"));
         assertRefused("the Secret authority was deleted, but the pod mq-1 runs");
         assertEquals(Map.of(), secrets);
     }
@@ -130,6 +170,7 @@ class ClusterSecretsTest {
         "cluster secrets --certificate a --authority a --hosts b, 2, a name of its own",
         "cluster secrets --certificate a --authority b --hosts c:1, 2, has a port",
         "cluster secrets --auth a --pods ../b, 2, not ../b",
+        "cluster secrets --auth a --claims ../c, 2, not ../c",
         "cluster secrets --auth a, 1, runs in a pod"
     })
     void badInputIsRefused(String line, int exitCode, String reason) {
@@ -148,7 +189,7 @@ class ClusterSecretsTest {
     }
 
     private Result ensure(int day, String... hosts) throws IOException, GeneralSecurityException {
-        return new ClusterSecrets(store, PODS, start.plus(Duration.ofDays(day)))
+        return new ClusterSecrets(store, PODS, CLAIMS, start.plus(Duration.ofDays(day)))
                 .ensureCertificate("tls", "authority", List.of(hosts));
     }
 

@@ -75,6 +75,12 @@ class RingCommandsTest {
     }
 
     @Test
+    void aListOfRingsMayLackOnlyRetiredOnes() {
+        assertEquals(0, run("check-rings east west north").exitCode());
+        assertFails("check-rings east", "the messages of west would become unreachable");
+    }
+
+    @Test
     void aDryRunSaysWhichKeysMove() {
         stage = "open";
         assertEquals(

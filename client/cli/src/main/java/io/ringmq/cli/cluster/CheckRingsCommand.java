@@ -1,0 +1,49 @@
+package io.ringmq.cli.cluster;
+
+import io.ringmq.cli.migrate.step.BrokerNodes;
+import io.ringmq.cli.migrate.step.BrokerTopology;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.Session;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The hook of the Helm chart that keeps a rollback from dropping a ring. */
+@Command(
+        name = "check-rings",
+        description = "Fail if the cluster has other rings than these. The Helm chart runs it before a rollback.",
+        footer = {"", "Example:", "  ringmq cluster check-rings ring-0 ring-1"})
+final class CheckRingsCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Parameters(paramLabel = "RING", arity = "1..*", description = "the rings that the nodes will keep")
+    private List<String> kept = List.of();
+
+    @Mixin
+    private final RingConnection connection = new RingConnection();
+
+    CheckRingsCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        BrokerTopology rings = connection.run(
+                session,
+                context -> context.retry(
+                        MigrationContext.RETRY_TIMEOUT_MS, () -> BrokerTopology.ofRings(context, List.of())));
+        List<String> others = rings.all().stream()
+                .map(BrokerNodes::name)
+                .filter(ring -> !kept.contains(ring))
+                .toList();
+        if (!others.isEmpty()) {
+            throw new CliException("the messages of " + String.join(", ", others) + " would become unreachable;"
+                    + " keep every ring in the settings until 'ringmq cluster retire-ring' has retired it");
+        }
+        return 0;
+    }
+}
