@@ -42,6 +42,8 @@ tolerations: []
 priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
+# For the pods of the nodes and of a restore. With "restartPolicy: Always" such a container is a sidecar.
+initContainers: []
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -99,15 +101,17 @@ backup:
   # Options of 'ringmq backup restore' for the job that restores a cluster, such as --at=2026-12-24T18:00.
   restoreOptions: []
 
-# Proxies behind the shared Services, which take clients off a lost or frozen node within seconds.
+# A proxy on each host, behind the shared Services. It takes clients off a lost or frozen node within seconds.
 haproxy:
   enabled: false
   # Whether the Services still lead to the nodes. Use it to start the proxies of a running release.
   standby: false
   # Release 2.6 or later, with Lua.
   image: docker.io/library/haproxy:3.2
-  # Clients use the proxies of their zone, so each zone needs two.
-  replicas: 6
+  # The hosts that get a proxy. They should include all hosts with clients.
+  nodeSelector: {}
+  tolerations:
+    - {operator: Exists, effect: NoSchedule}
   resources:
     requests:
       cpu: 100m

@@ -94,7 +94,7 @@ tls: restarted nodes and the others would not trust each other, and the rings wo
 {{- if eq (include "ringmq.entry" .) "haproxy" }}
 {{- $service := include "ringmq.existing" (list . "v1" "Service" $name) | fromJson }}
 {{- if eq (dig "spec" "selector" "app.kubernetes.io/component" "" $service) "node" }}
-{{- if not (include "ringmq.existing" (list . "apps/v1" "Deployment" (print $name "-haproxy")) | fromJson | dig "status" "readyReplicas" 0) }}
+{{- if not (include "ringmq.existing" (list . "apps/v1" "DaemonSet" (print $name "-haproxy")) | fromJson | dig "status" "numberReady" 0) }}
 {{- fail "no proxy is ready, so clients could not connect. Upgrade with haproxy.standby=true first, and set it to false when the proxies are ready" }}
 {{- end }}
 {{- end }}

@@ -125,6 +125,11 @@ app.kubernetes.io/instance: {{ (index . 0).Release.Name | quote }}
 {{ and .Values.haproxy.enabled (not .Values.haproxy.standby) | ternary "haproxy" "node" }}
 {{- end }}
 
+{{/* How a Service chooses among the proxies. Before Kubernetes 1.34 it can prefer only a zone. */}}
+{{- define "ringmq.nearestProxy" -}}
+{{ semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version | ternary "PreferSameNode" "PreferClose" }}
+{{- end }}
+
 {{- define "ringmq.backupUrl" -}}
 {{- with .Values.backup }}
 {{- if .url }}

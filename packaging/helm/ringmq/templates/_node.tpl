@@ -115,6 +115,9 @@ spec:
   {{- end }}
   volumes:
     {{- include "ringmq.volumes" . | nindent 4 }}
+  {{- with .Values.initContainers }}
+  initContainers: {{ toJson . }}
+  {{- end }}
   containers:
     - name: ringmq
       {{- include "ringmq.image" . | nindent 6 }}
@@ -138,6 +141,10 @@ spec:
       volumeMounts:
         - {name: data, mountPath: /data}
         {{- include "ringmq.mounts" . | nindent 8 }}
+      # The Services drop the pod before it tells its clients to reconnect, or they could be led back to it.
+      lifecycle:
+        preStop:
+          sleep: {seconds: 5}
       # Only a process that does not respond is restarted: without a majority no node is ready.
       startupProbe:
         httpGet: {port: health, path: /live}

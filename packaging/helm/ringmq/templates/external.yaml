@@ -24,7 +24,7 @@ spec:
   {{- end }}
   {{- if $shared }}
   {{- if eq (include "ringmq.entry" $) "haproxy" }}
-  trafficDistribution: PreferClose
+  trafficDistribution: {{ include "ringmq.nearestProxy" $ }}
   {{- end }}
   selector:
     {{- include "ringmq.selector" (list $ (include "ringmq.entry" $)) | nindent 4 }}

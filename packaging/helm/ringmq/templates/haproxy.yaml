@@ -65,38 +65,23 @@ data:
   haproxy.lua: |
     {{- .Files.Get "files/haproxy.lua" | nindent 4 }}
 ---
+# A client uses the proxy on its own host, so a lost host takes no proxy from the clients on other hosts.
 apiVersion: apps/v1
-kind: Deployment
+kind: DaemonSet
 metadata:
   {{- include "ringmq.metadata" (list . "haproxy" "-haproxy") | nindent 2 }}
 spec:
-  replicas: {{ .Values.haproxy.replicas }}
+  updateStrategy:
+    rollingUpdate: {maxSurge: 10%, maxUnavailable: 0}
   selector: {matchLabels: {{ toJson $selector }}}
   template:
     metadata:
       {{- include "ringmq.podMetadata" (list . "haproxy") | nindent 6 }}
     spec:
-      {{- include "ringmq.podSpec" . | nindent 6 }}
+      {{- $placement := pick .Values.haproxy "nodeSelector" "tolerations" }}
+      {{- $values := merge $placement (omit .Values "nodeSelector" "tolerations") }}
+      {{- include "ringmq.podSpec" (dict "Values" $values) | nindent 6 }}
       automountServiceAccountToken: false
-      topologySpreadConstraints:
-        {{- $spread := dict "kubernetes.io/hostname" "ScheduleAnyway" }}
-        {{- if eq .Values.spread "zone" }}{{ $_ := set $spread "topology.kubernetes.io/zone" "DoNotSchedule" }}{{ end }}
-        {{- range $key, $otherwise := $spread }}
-        - topologyKey: {{ $key }}
-          maxSkew: 1
-          whenUnsatisfiable: {{ $otherwise }}
-          nodeTaintsPolicy: Honor
-          labelSelector: {matchLabels: {{ toJson $selector }}}
-          matchLabelKeys: [pod-template-hash]
-        {{- end }}
-      # A lost host should not take both a node and a proxy.
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 50
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector: {matchLabels: {{ include "ringmq.selector" (list . "node") | fromYaml | toJson }}}
       volumes:
         - {name: config, configMap: {name: {{ include "ringmq.name" . }}-haproxy}}
       containers:
@@ -119,12 +104,4 @@ spec:
           lifecycle:
             preStop:
               sleep: {seconds: 5}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  {{- include "ringmq.metadata" (list . "haproxy" "-haproxy") | nindent 2 }}
-spec:
-  maxUnavailable: 1
-  selector: {matchLabels: {{ toJson $selector }}}
 {{- end }}

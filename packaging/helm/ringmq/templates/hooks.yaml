@@ -12,6 +12,28 @@ spec:
     "consume helm-test --from first --count 1"
     "topic delete helm-test --yes") | nindent 2 }}
 
+{{- /* Only a real cluster lists kinds. The output of "helm template" must not have this job, or kubectl would run it. */}}
+{{- if .Capabilities.APIVersions.Has "batch/v1/Job" }}
+---
+# Ends a rollback to this revision before any change if a ring has been added since.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "ringmq.metadata" (list . "check-rings" "-check-rings") | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      {{- include "ringmq.podMetadata" (list . "check-rings") | nindent 6 }}
+    spec:
+      {{- $rings := include "ringmq.rings" . | fromJson | keys | sortAlpha | join " " }}
+      {{- include "ringmq.toolPodSpec" (list . (print "cluster check-rings " $rings)) | nindent 6 }}
+{{- end }}
+
 {{- with include "ringmq.existing" (list . "apps/v1" "StatefulSet" (include "ringmq.name" .)) | fromJson }}
 {{- $running := get .metadata.annotations "ringmq.io/rings" | fromJson }}
 {{- $checks := list }}

@@ -29,6 +29,9 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: auth, secret: {secretName: {{ include "ringmq.authSecret" . | quote }}, defaultMode: 288}}
         - {name: data, persistentVolumeClaim: {claimName: data-{{ $pod }}}}
+      {{- with .Values.initContainers }}
+      initContainers: {{ toJson . }}
+      {{- end }}
       containers:
         - name: restore
           {{- include "ringmq.image" . | nindent 10 }}
@@ -39,7 +42,7 @@ spec:
             {{- range .Values.backup.restoreOptions }}
             - {{ quote . }}
             {{- end }}
-            {{- $own := pick (include "ringmq.ownSettings" . | fromJson) "nodeId" "members" "rings" "dataDir" "rejoinVolume" "advertisedAddress" "namesrvAddr" "adminKeyFile" "superUserFile" "backupUrl" }}
+            {{- $own := pick (include "ringmq.ownSettings" . | fromJson) "nodeId" "members" "rings" "dataDir" "rejoinVolume" "bindAddress" "advertisedAddress" "namesrvAddr" "adminKeyFile" "superUserFile" "backupUrl" }}
             {{- $access := pick (include "ringmq.defaultSettings" . | fromJson) "accessControl" }}
             {{- include "ringmq.settingArguments" (mergeOverwrite $access (omit .Values.settings "tlsMode") $own) | trim | nindent 12 }}
           env:

@@ -6,6 +6,9 @@ The Secrets belong to no release, so they outlive it as the claims do.
 {{- $names := include "ringmq.certificateNames" . | fromJsonArray }}
 {{- $issues := and .Values.tls.enabled (not .Values.tls.existingSecret) (not .Values.tls.issuerRef) }}
 {{- $pods := include "ringmq.pods" . | fromJsonArray }}
+{{- $claims := list }}
+{{- range $pods }}{{ $claims = append $claims (print "data-" .) }}{{ end }}
+{{- $marks := empty .Values.auth.existingSecret | ternary (list (print "--claims=" (join "," $claims))) list }}
 {{- $args := list }}
 {{- $renewal := list (print "--authority=" $name "-authority") (print "--certificate=" $name "-tls") (print "--hosts=" (join "," $names)) }}
 {{- $secrets := list }}
@@ -38,7 +41,7 @@ template:
 {{- end }}
 
 {{- if $args }}
-{{- $job := include "ringmq.secretsJob" (list . $args) }}
+{{- $job := include "ringmq.secretsJob" (list . (concat $args $marks)) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -53,6 +56,9 @@ rules:
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
   - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: {{ toJson $secrets }}}
   - {apiGroups: [""], resources: [pods], verbs: [get], resourceNames: {{ toJson $pods }}}
+  {{- if $marks }}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, update], resourceNames: {{ toJson $claims }}}
+  {{- end }}
   {{- if $issues }}
   - {apiGroups: [""], resources: [secrets], verbs: [update], resourceNames: [{{ $name }}-tls]}
   {{- end }}
@@ -84,7 +90,7 @@ spec:
   successfulJobsHistoryLimit: 1
   jobTemplate:
     spec:
-      {{- include "ringmq.secretsJob" (list . $renewal) | nindent 6 }}
+      {{- include "ringmq.secretsJob" (list . (concat $renewal $marks)) | nindent 6 }}
 {{- end }}
 {{- end }}
 

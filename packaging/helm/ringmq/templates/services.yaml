@@ -8,8 +8,7 @@ spec:
   selector:
     {{- include "ringmq.selector" (list . (include "ringmq.entry" .)) | nindent 4 }}
   {{- if eq (include "ringmq.entry" .) "haproxy" }}
-  # A proxy can be lost with its host too. This limits that to the clients of its zone.
-  trafficDistribution: PreferClose
+  trafficDistribution: {{ include "ringmq.nearestProxy" . }}
   {{- end }}
   ports:
     {{- range $key, $port := $ports }}

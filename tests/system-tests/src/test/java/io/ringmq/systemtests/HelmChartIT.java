@@ -119,12 +119,31 @@ class HelmChartIT {
         assertFalse(text(objects, NODES, "/spec/selector").contains("app.kubernetes.io/instance"));
         assertTrue(text(objects, NODES, "/spec/volumeClaimTemplates").contains("Delete=false"));
         assertSettings(objects, "stopWaitSec=604800");
+        assertEquals("5", text(objects, NODES, POD + "/containers/0/lifecycle/preStop/sleep/seconds"));
         assertTrue(at(objects, NODES, POD + "/terminationGracePeriodSeconds").asInt() > 604_800 + 600);
         String renewal = text(objects, "CronJob/mq-ringmq-renew", "/spec");
         assertTrue(renewal.contains("--pods=mq-ringmq-0,") && !renewal.contains("--auth="), renewal);
-        assertEquals("6", text(objects, "Deployment/mq-ringmq-haproxy", "/spec/replicas"));
-        assertTrue(text(objects, "Deployment/mq-ringmq-haproxy", POD + "/topologySpreadConstraints")
-                .contains("hostname"));
+        assertTrue(renewal.contains("--claims=data-mq-ringmq-0,"), renewal);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.33.5, PreferClose", "v1.34.1-eks-1, PreferSameNode"})
+    void everyHostHasAProxyForItsOwnClients(String version, String distribution) throws IOException {
+        Map<String, JsonNode> objects =
+                render(CHART, "haproxy.enabled=true,nodeSelector.pool=mq", "--kube-version=" + version);
+
+        assertEquals(distribution, text(objects, "Service/mq-ringmq", "/spec/trafficDistribution"));
+        assertEquals("mq", text(objects, NODES, POD + "/nodeSelector/pool"));
+        assertFalse(at(objects, "DaemonSet/mq-ringmq-haproxy", POD).has("nodeSelector"));
+    }
+
+    @Test
+    void aRollbackChecksTheRingsOfItsRevision() throws IOException {
+        String job =
+                text(render(CHART, "rings.b=10921", "--api-versions=batch/v1/Job"), "Job/mq-ringmq-check-rings", "");
+
+        assertTrue(job.contains("pre-rollback") && job.contains("\"check-rings\",\"b\",\"ring-0\"]"), job);
+        assertFalse(render("replicas=3").containsKey("Job/mq-ringmq-check-rings"));
     }
 
     @Test
@@ -144,6 +163,7 @@ class HelmChartIT {
         objects = render(CHART, keys, "--api-versions=ringmq.io/restore");
         String job = text(objects, "Job/mq-ringmq-restore", POD);
         assertTrue(job.contains(url) && job.contains("AWS_ACCESS_KEY_ID") && job.contains("data-mq-ringmq-0"), job);
+        assertTrue(job.contains("--set=bindAddress=0.0.0.0"), "settings with peers are refused without it");
         assertEquals(
                 at(objects, NODES, "/spec/volumeClaimTemplates/0/spec"),
                 at(objects, "PersistentVolumeClaim/data-mq-ringmq-0", "/spec"));
@@ -189,7 +209,10 @@ class HelmChartIT {
         } else {
             int ready = Integer.parseInt(state.substring(0, 1));
             objects.values()
-                    .forEach(object -> ((ObjectNode) object).putObject("status").put("readyReplicas", ready));
+                    .forEach(object -> ((ObjectNode) object)
+                            .putObject("status")
+                            .put("readyReplicas", ready)
+                            .put("numberReady", ready));
         }
         objects.put("PersistentVolumeClaim/data-mq-ringmq-0", claim);
         if (!state.endsWith("no Secret")) {
