@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by scripts/test: puts the S3 servers with which backups are tested on the PATH.
+# Sourced by scripts/test and scripts/kubernetes-test: puts the S3 servers with which backups are tested on the PATH.
 
 # shellcheck source=/dev/null
 . "${BASH_SOURCE[0]%/*}/conda.sh"

@@ -99,11 +99,11 @@ final class Changes {
         });
     }
 
-    /** The pods stay small, so that a repeated run continues with the same processes. */
+    /** The nodes have the default options of Java. They stay small, so that a repeated run continues with the same processes. */
     static void small(Trial trial) {
         trial.stopLoad();
         trial.release.ensureInstalled();
-        trial.shell.run(Release.upgrade(SMALL));
+        trial.shell.run(Release.upgrade(SMALL) + " --set-json 'javaOptions=[]'");
         trial.release.awaitRollout();
         String containers = trial.release.containers();
         Load load = trial.startLoad(HEAVIER_PAUSE_MS);
@@ -130,5 +130,7 @@ final class Changes {
                         + " | grep -x " + ring);
             }
         });
+        trial.shell.refused("helm rollback ringmq -n mq", "the messages of " + ring + " would become unreachable");
+        trial.load().awaitFlowing();
     }
 }

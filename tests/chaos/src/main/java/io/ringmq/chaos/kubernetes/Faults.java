@@ -73,9 +73,8 @@ final class Faults {
         trial.stopLoad();
         trial.release.ensureInstalled();
         trial.shell.refused(Release.upgrade("haproxy.enabled=true,haproxy.standby=false"), "no proxy is ready");
-        // Each zone of this cluster has one host for proxies.
-        trial.shell.run(Release.upgrade("haproxy.enabled=true,haproxy.standby=true,haproxy.replicas=3"));
-        trial.shell.run(KUBECTL + "rollout status deployment/ringmq-haproxy");
+        trial.shell.run(Release.upgrade("haproxy.enabled=true,haproxy.standby=true"));
+        trial.shell.run(KUBECTL + "rollout status daemonset/ringmq-haproxy");
         trial.shell.run(Release.upgrade("haproxy.standby=false"));
         loseHost(trial);
         trial.stopLoad();

@@ -47,7 +47,8 @@ final class Installs {
         trial.stopLoad();
         trial.release.createNamespace("second");
         String kubectl = "kubectl -n second ";
-        String template = "helm template ringmq -n second " + CHART + " --skip-tests --set networkPolicy.enabled=true,"
+        String template = "helm template ringmq -n second " + CHART + " --skip-tests --set " + Release.QUICK_START
+                + ",networkPolicy.enabled=true,"
                 + "monitoring.dashboards=true,external.type=LoadBalancer,external.domain=mq.test";
         String secrets = kubectl + "get secrets -o 'jsonpath={.items[*].data}' | sha256sum";
         shell.run(template + " | kubectl apply -f - && " + kubectl + "rollout status statefulset/ringmq");
@@ -73,10 +74,18 @@ final class Installs {
                     + trial.release.commandLine(command + " -n ringmq.mq.test:19876 --tls-trusted "
                             + trial.release.file("second.pem") + " --credentials " + trial.release.file("second.yml")));
         }
+        loseAdminKey(shell, kubectl, template);
         remove(shell, "second");
     }
 
-    private static void remove(Shell shell, String namespace) {
+    private static void loseAdminKey(Shell shell, String kubectl, String template) {
+        shell.run(kubectl + "delete statefulset/ringmq secret/ringmq-auth --cascade=foreground");
+        shell.run(kubectl + "delete jobs --all && " + template + " | kubectl apply -f -");
+        shell.until(kubectl + "logs -l app.kubernetes.io/component=secrets | grep 'on the claim data-ringmq-0'");
+        shell.refused(kubectl + "get secret ringmq-auth", "not found");
+    }
+
+    static void remove(Shell shell, String namespace) {
         shell.run("kubectl delete namespace " + namespace + " --timeout 3m");
     }
 }

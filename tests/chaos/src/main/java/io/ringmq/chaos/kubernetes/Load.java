@@ -1,6 +1,7 @@
 package io.ringmq.chaos.kubernetes;
 
 import io.ringmq.cluster.process.Await;
+import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.EventProcess;
@@ -130,6 +131,10 @@ final class Load implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (AwaitException e) {
+            // The client has ended. Unless the load was closed, awaitFlowing reports that.
+            flow.accept(new Event(
+                    "failed", await.clock().millis(), Map.of("id", "none", "message", String.valueOf(e.getMessage()))));
         }
     }
 

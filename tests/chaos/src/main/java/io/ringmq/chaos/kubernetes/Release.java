@@ -13,6 +13,10 @@ record Release(Shell shell) {
     static final String NODES = "-l app.kubernetes.io/component=node ";
     static final String NAMESERVER_OUTSIDE = GATEWAY + ":31009";
     static final String TRUST = " --tls-trusted /etc/ringmq/tls/ca.crt";
+
+    /** The optimizing compilers of three restarting nodes would occupy a small machine for minutes. */
+    static final String QUICK_START = "'javaOptions={-XX:TieredStopAtLevel=1}'";
+
     static final String USER = "shop";
     static final String SECRET = "secret-of-the-test";
 
@@ -23,7 +27,7 @@ record Release(Shell shell) {
         }
         createNamespace("mq");
         shell.run("helm upgrade --install ringmq -n mq " + CHART + " --set external.type=NodePort,external.host="
-                + GATEWAY + ",haproxy.image=haproxy:test");
+                + GATEWAY + ",haproxy.image=haproxy:test," + QUICK_START);
         awaitRollout();
         shell.run("umask 077; " + secretFile("tls", "ca\\.crt") + " >" + authority() + "; "
                 + secretFile("auth", "super-user\\.yml") + " >" + file("super-user.yml") + "; printf 'accessKey: "

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 public enum Scenario {
     INSTALL("installs without values, and runs the notes, helm test and changes that must be refused", Installs::plain),
     RENDERED("applies rendered templates twice, with load balancers for clients outside", Installs::rendered),
+    RESTORE("backs a release up to S3, deletes its namespace, and restores it", Backups::restore),
     KILL_LEADER("kills the leader's process", Faults::killLeader),
     DELETE_LEADER("deletes the leader's pod", Faults::deleteLeader),
     DRAIN("drains the leader's host, and tries to drain a second", Faults::drain),
@@ -21,7 +22,7 @@ public enum Scenario {
     HAPROXY("unplugs the leader's host while haproxy is enabled", Faults::loseHostBehindHaproxy),
     REINSTALL("uninstalls, and installs again on the old claims", Changes::reinstall),
     SMALL("limits each pod to half a processor and 512 MiB, under a heavier load for --minutes", Changes::small),
-    ADD_RING("adds a ring, and spreads the topics", Changes::addRing);
+    ADD_RING("adds a ring, spreads the topics, and tries to roll back", Changes::addRing);
 
     private final String description;
 
