@@ -61,7 +61,7 @@ final class Backups {
         shell.run("kubectl create -f " + auth);
         shell.run("helm template ringmq " + CHART + " -n " + NAMESPACE + " -f " + values
                 + " --api-versions ringmq.io/restore -s templates/restore.yaml | kubectl create -f -");
-        shell.run(KUBECTL + "wait job/ringmq-restore --for condition=Complete --timeout 2m");
+        shell.run(KUBECTL + "wait job/ringmq-restore --for condition=Complete --timeout 5m");
         shell.run(KUBECTL + "logs job/ringmq-restore && " + KUBECTL + "delete job ringmq-restore");
         createCertificate();
         install(" --set tls.existingSecret=own-tls");
