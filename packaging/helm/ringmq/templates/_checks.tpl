@@ -36,6 +36,10 @@ tls: restarted nodes and the others would not trust each other, and the rings wo
 {{- fail "settings.tlsClientCertificates is not supported, because the chart's jobs have no client certificate; use users instead" }}
 {{- end }}
 {{- if .Values.settings.brokerClusterName }}{{ fail "write settings.clusterName instead of settings.brokerClusterName" }}{{ end }}
+{{- $reference := .Files.Get "files/settings.txt" }}
+{{- range $key, $_ := .Values.settings }}
+{{- if not (contains (print "\n| `" $key "` |") $reference) }}{{ fail (print "settings." $key " is not a key of docs/reference/configuration.md") }}{{ end }}
+{{- end }}
 {{- if not (dig "stopDrainSec" 1 .Values.settings | toString | regexMatch "[1-9]") }}
 {{- fail "settings.stopDrainSec must be at least 1: with 0 a pod stops even if its rings need it for their majority" }}
 {{- end }}
@@ -55,7 +59,7 @@ tls: restarted nodes and the others would not trust each other, and the rings wo
 {{- if and .url (not .region) }}{{ fail "backup.url needs backup.region" }}{{ end }}
 {{- end }}
 {{- $rings := include "ringmq.rings" . | fromJson }}
-{{- if not $rings }}{{ fail "rings has no ring that is not in retiredRings" }}{{ end }}
+{{- if not $rings }}{{ fail "rings has no ring that is not in retiredRings. To replace the last ring, add another and then retire the old one" }}{{ end }}
 {{- range $ring, $port := $rings }}
 {{- if or (ne (mod $port 10) 1) (has $port (omit $rings $ring | values)) }}
 {{- fail (print "rings." $ring " needs a port of its own that ends in 1, such as 10921") }}

@@ -235,6 +235,8 @@ class HelmChartIT {
                 "replicas=4 | replicas",
                 "replica=3 | replica",
                 "settings.dataDir=/x | settings.dataDir is set by the chart",
+                "settings.electionTimeoutMss=1 | settings.electionTimeoutMss is not a key",
+                "rings.ring-0=null | add another and then retire the old one",
                 "settings.stopDrainSec=0 | stopDrainSec must be at least 1",
                 "settings.stopDrainSec=0s | stopDrainSec must be at least 1",
                 "settings.tlsMode=disabled | must be permissive or enforcing",
