@@ -32,9 +32,10 @@ public interface CatalogView {
     long topicVersion();
 
     /**
-     * Returns, in ascending order, the groups that had progress in a topic of this name when it was deleted. The list
-     * is empty while such a topic exists. Only a limited number of groups is remembered, and replicas may differ, so
-     * applying a record must not depend on the result.
+     * Returns the groups whose consumers may keep positions in a deleted topic of this name: those that had progress in
+     * it, in ascending order, and the group to which a retry topic belongs. The list is empty while such a topic
+     * exists. Only a limited number of groups is remembered, and replicas may differ, so applying a record must not
+     * depend on the result.
      */
     List<String> formerConsumers(String topic);
 

@@ -8,6 +8,7 @@ import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,6 +240,19 @@ final class CommittedOffsets implements OffsetView {
                 .filter(group -> group.getValue().byTopic.containsKey(topic))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** See {@link CatalogView#formerConsumers}. A retry topic is deleted with its group, which leaves no record of it. */
+    List<String> formerConsumers(String topic) {
+        String owner = CatalogSizes.chargedGroup(topic);
+        boolean ownerMayRun = owner != null
+                && GroupNames.reasonProgressReadOnly(owner) == null
+                && catalog.topic(topic) == null
+                && epochs.mayHaveBeenDeleted(topic);
+        return Stream.concat(catalog.formerConsumers(topic).stream(), Stream.ofNullable(ownerMayRun ? owner : null))
+                .filter(group -> !DeadLetterMarks.isMarkGroup(group))
+                .distinct()
+                .toList();
     }
 
     Set<String> groups() {

@@ -80,6 +80,11 @@ final class Epochs {
         return Math.max(groupEpochs.get(group), topicEpochs.get(topic));
     }
 
+    /** Returns whether a topic of this name, or one that shares its slot, has been deleted. */
+    boolean mayHaveBeenDeleted(String topic) {
+        return topicEpochs.get(topic) > 0;
+    }
+
     void offsetsDeleted(StateBatch batch, String group) {
         groupEpochs.raise(batch, group, next(batch));
     }

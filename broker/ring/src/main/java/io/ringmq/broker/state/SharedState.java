@@ -334,9 +334,7 @@ public final class SharedState implements RingView {
 
     @Override
     public List<String> formerConsumers(String topic) {
-        return catalog.formerConsumers(topic).stream()
-                .filter(group -> !DeadLetterMarks.isMarkGroup(group))
-                .toList();
+        return offsets.formerConsumers(topic);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.ringmq.broker.offset;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.ExpiryCommand;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
@@ -13,6 +15,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
+import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
@@ -25,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a topic that is deleted and recreated while a consumer of group "cg" keeps its offset in the old queue 0. */
 class RecreatedTopicTest {
@@ -128,6 +133,35 @@ class RecreatedTopicTest {
         heartbeat("%RETRY%cg");
         send("%RETRY%cg", OLD_MESSAGES + 3);
         assertNothingIsSkipped("%RETRY%cg", OLD_MESSAGES + 3);
+    }
+
+    /** The consumer has lost its connection, so the leader does not know its subscription. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void redeliveriesReachAConsumerThatWasCutOffWhileItsGroupWasRemoved(boolean expires) {
+        ring.createTopic("%RETRY%cg", 1);
+        send("%RETRY%cg", OLD_MESSAGES);
+        commit("%RETRY%cg", OLD_MESSAGES);
+        if (expires) {
+            ring.propose(new ExpiryCommand.MarkIdleGroups(0, List.of("cg"), List.of()).toRecord());
+            ring.propose(new ExpiryCommand.ExpireGroup("cg", 0, OLD_MESSAGES, true, List.of("%RETRY%cg")).toRecord());
+        } else {
+            GroupRules.delete("cg", false)
+                    .forEach(request -> ring.handle(request).response(ResponseCode.SUCCESS));
+        }
+        assertNull(ring.view().topic("%RETRY%cg"));
+
+        ring = ring.restarted("1s");
+        heartbeat("%RETRY%cg");
+        send("%RETRY%cg", OLD_MESSAGES + 3);
+        assertNothingIsSkipped("%RETRY%cg", OLD_MESSAGES + 3);
+    }
+
+    @Test
+    void firstRetryTopicOfAGroupComesWithoutAReset() {
+        heartbeat("%RETRY%cg");
+        assertEquals(1, ring.view().readQueues("%RETRY%cg"));
+        assertEquals(-1, ring.view().pendingReset("cg", "%RETRY%cg", 0));
     }
 
     private void heartbeat(String topic) {
