@@ -102,33 +102,32 @@ final class GroupRequests {
      * @return the granted queues with their lock epochs; the epoch is 0 if the broker does not support epochs
      */
     CompletableFuture<Map<MessageQueue, Long>> lock(List<MessageQueue> queues) {
-        return locks(RequestCode.LOCK_BATCH_MQ, queues).thenApply(response -> {
-            List<MessageQueue> granted =
-                    LockBatchResponseBody.decode(response.body()).lockedQueues();
-            String epochs = response.fields().get(LockBatchResponseBody.EPOCHS_FIELD);
-            String[] each = epochs == null ? null : epochs.split(",", -1);
-            Map<MessageQueue, Long> result = new HashMap<>();
-            for (int i = 0; i < granted.size(); i++) {
-                result.put(granted.get(i), each == null ? 0 : Long.parseLong(each[i]));
-            }
-            return result;
-        });
-    }
-
-    /** Releases the locks on queues of one ring. */
-    CompletableFuture<Command> unlock(List<MessageQueue> queues) {
-        return locks(RequestCode.UNLOCK_BATCH_MQ, queues);
+        return locks(Command.request(RequestCode.LOCK_BATCH_MQ, Map.of()), queues)
+                .thenApply(response -> {
+                    List<MessageQueue> granted =
+                            LockBatchResponseBody.decode(response.body()).lockedQueues();
+                    String epochs = response.fields().get(LockBatchResponseBody.EPOCHS_FIELD);
+                    String[] each = epochs == null ? null : epochs.split(",", -1);
+                    Map<MessageQueue, Long> result = new HashMap<>();
+                    for (int i = 0; i < granted.size(); i++) {
+                        result.put(granted.get(i), each == null ? 0 : Long.parseLong(each[i]));
+                    }
+                    return result;
+                });
     }
 
     /**
-     * Sends a lock or unlock request. It must not be forwarded: a stalled node could forward an old unlock after the
-     * queue has been locked again.
+     * Releases the locks on queues of one ring. No follower forwards the request: a stalled node could forward an old
+     * unlock after the queue has been locked again.
      */
-    private CompletableFuture<Command> locks(int code, List<MessageQueue> queues) {
+    CompletableFuture<Command> unlock(List<MessageQueue> queues) {
+        return locks(LeaderFields.redirectable(Command.request(RequestCode.UNLOCK_BATCH_MQ, Map.of())), queues);
+    }
+
+    private CompletableFuture<Command> locks(Command request, List<MessageQueue> queues) {
         LockBatchBody body = new LockBatchBody(options.group(), options.clientId(), true, queues);
         MessageQueue any = queues.get(0);
-        Target target =
-                new Target(any.brokerName(), Command.request(code, Map.of()).withBody(body.encode()));
+        Target target = new Target(any.brokerName(), request.withBody(body.encode()));
         return calls.call(LIMITS, any.topic(), target).thenApply(GroupRequests::successful);
     }
 

@@ -4,6 +4,7 @@ import io.ringmq.client.call.LeaderCalls;
 import io.ringmq.client.call.Target;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
@@ -38,11 +39,15 @@ final class OffsetRequests {
                 .thenApply(response -> response.code() == ResponseCode.QUERY_NOT_FOUND ? NONE : offset(response));
     }
 
-    /** Commits a group's offset, which is read again for each attempt. */
+    /**
+     * Commits a group's offset, which is read again for each attempt. No follower forwards an attempt, which could then
+     * arrive after a reset or a restore has moved the consumer back.
+     */
     CompletableFuture<Command> store(String group, MessageQueue queue, LongSupplier offset) {
         Target.Source source = (routing, avoided) -> {
             Header header = new UpdateConsumerOffsetHeader(group, queue.topic(), queue.queueId(), offset.getAsLong());
-            return new Target(queue.brokerName(), Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header));
+            Command commit = Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header);
+            return new Target(queue.brokerName(), LeaderFields.redirectable(commit));
         };
         return calls.call(GroupRequests.LIMITS, refresh -> calls.route(queue.topic(), refresh), source)
                 .thenApply(GroupRequests::successful);

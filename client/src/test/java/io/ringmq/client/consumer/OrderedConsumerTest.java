@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.body.ClientBodies.LockBatchBody;
 import io.ringmq.remoting.body.ClientBodies.LockBatchResponseBody;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
@@ -125,6 +126,23 @@ class OrderedConsumerTest extends ConsumerFixture {
         release.countDown();
         assertEquals(1L, committedAtUnlock.get());
         assertNull(received.poll());
+    }
+
+    @Test
+    void commitAndUnlockCannotWaitAtAFollower() throws Exception {
+        startAndBlockInFirstOf("a", "b");
+        broker.addMember("!");
+        release.countDown();
+        committedAtUnlock.get();
+
+        for (int code : List.of(RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.UNLOCK_BATCH_MQ)) {
+            assertEquals(
+                    List.of(true),
+                    requests(code).stream()
+                            .map(LeaderFields::isRedirectable)
+                            .distinct()
+                            .toList());
+        }
     }
 
     @Test

@@ -35,6 +35,16 @@ public final class EpochFields {
         return new HeaderReader(response).number(EPOCH, 0);
     }
 
+    /** Adds to a commit that a follower relays the epoch to which its offset belongs, even if that is 0. */
+    public static Command withEpochOfCommit(Command commit, long epoch) {
+        return commit.withField(EPOCH, Long.toString(epoch));
+    }
+
+    /** Returns whether a commit belongs to an earlier epoch. That is false for a commit that names none. */
+    public static boolean isCommitBefore(Command commit, long epoch) {
+        return new HeaderReader(commit).number(EPOCH, epoch) < epoch;
+    }
+
     /** Adds to COMMIT_STEP the epoch of each of its queues with progress. */
     public static Command withEpochs(Command step, List<Long> epochs) {
         return epochs.isEmpty()

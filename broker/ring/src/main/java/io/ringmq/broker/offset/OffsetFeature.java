@@ -139,10 +139,12 @@ public final class OffsetFeature implements Feature {
         Outcome<Long> outcome = call.responding(done -> request.reply(ResponseCode.SUCCESS, null));
         if (LeaderFields.isUnawaited(request)) {
             offsets.commitUnawaited(call, commit, outcome);
-        } else if (LeaderFields.isRelayed(request)) {
-            offsets.advance(call, commit, outcome);
-        } else {
+        } else if (!LeaderFields.isRelayed(request)) {
             offsets.commit(call, commit, outcome);
+        } else if (EpochFields.isCommitBefore(request, view.progressEpoch(commit.group(), commit.topic()))) {
+            outcome.done(commit.offset());
+        } else {
+            offsets.advance(call, commit, outcome);
         }
     }
 

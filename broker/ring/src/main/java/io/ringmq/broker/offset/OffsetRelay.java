@@ -4,6 +4,7 @@ import io.ringmq.broker.cluster.Peers;
 import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.time.Timer;
+import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the last offset of a queue is kept. Each offset is tried {@value #ATTEMPTS} times, one interval apart, and is
  * then dropped and counted. The leader lets such an offset only move progress forward ({@link OffsetCommits#advance}),
- * so a late or duplicate one is harmless.
+ * and only in {@linkplain CommitEpochs its epoch}, so a late or duplicate one is harmless.
  *
  * <p>At most {@value #MAX_IN_FLIGHT} requests are in flight. They share the connection to the leader with forwarded
  * sends. If more were sent than the leader can answer within the timeout, they would be resent repeatedly and delay
@@ -40,6 +42,7 @@ public final class OffsetRelay {
     private final Peers peers;
     private final Timer timer;
     private final OffsetCommits.Bounds bounds;
+    private final ToLongFunction<OffsetCommit> epochs;
     private final AtomicLong dropped = new AtomicLong();
 
     private final Map<OffsetCommits.Target, PendingOffset> pending = new LinkedHashMap<>();
@@ -53,8 +56,15 @@ public final class OffsetRelay {
      * Creates the relay.
      *
      * @param bounds how many offsets may be buffered or in flight, and for how long they are buffered
+     * @param epochs returns the epoch of an offset that arrives now
      */
-    public OffsetRelay(RingLeader leader, Peers peers, Timer timer, OffsetCommits.Bounds bounds) {
+    public OffsetRelay(
+            RingLeader leader,
+            Peers peers,
+            Timer timer,
+            OffsetCommits.Bounds bounds,
+            ToLongFunction<OffsetCommit> epochs) {
+        this.epochs = epochs;
         this.leader = leader;
         this.peers = peers;
         this.timer = timer;
@@ -63,7 +73,7 @@ public final class OffsetRelay {
 
     /** An offset that is to be forwarded to the leader. */
     private record PendingOffset(
-            OffsetCommit commit, @Nullable Caller payer, int attemptsLeft) {}
+            OffsetCommit commit, long epoch, @Nullable Caller payer, int attemptsLeft) {}
 
     /** Buffers an offset for forwarding, or drops it if the buffer is full. */
     void add(OffsetCommit commit) {
@@ -76,9 +86,13 @@ public final class OffsetRelay {
      * @param payer the caller whose share of the ring's budget is charged for a new offset
      */
     void add(OffsetCommit commit, @Nullable Caller payer) {
-        if (!tryBuffer(commit, payer)) {
+        if (!tryBuffer(arrived(commit, payer))) {
             dropped.incrementAndGet();
         }
+    }
+
+    private PendingOffset arrived(OffsetCommit commit, @Nullable Caller payer) {
+        return new PendingOffset(commit, epochs.applyAsLong(commit), payer, ATTEMPTS);
     }
 
     /** Returns the bounds of the buffer, which also apply while this node leads. */
@@ -103,7 +117,7 @@ public final class OffsetRelay {
             add(commit, payer);
             return;
         }
-        PendingOffset entry = new PendingOffset(commit, payer, ATTEMPTS);
+        PendingOffset entry = arrived(commit, payer);
         var unused = completionOf(new ArrayList<>(List.of(peers.invoke(address, request(entry, mayGoBack), TIMEOUT_MS)
                 .whenComplete((response, failure) -> settle(entry, response)))));
     }
@@ -117,12 +131,12 @@ public final class OffsetRelay {
         return true;
     }
 
-    private synchronized boolean tryBuffer(OffsetCommit commit, @Nullable Caller payer) {
-        OffsetCommits.Target target = OffsetCommits.Target.of(commit);
+    private synchronized boolean tryBuffer(PendingOffset entry) {
+        OffsetCommits.Target target = OffsetCommits.Target.of(entry.commit);
         if (pending.size() + inFlight >= bounds.maxPending() && !pending.containsKey(target)) {
             return false;
         }
-        pending.put(target, new PendingOffset(commit, payer, ATTEMPTS));
+        pending.put(target, entry);
         scheduleFlush();
         return true;
     }
@@ -231,7 +245,7 @@ public final class OffsetRelay {
         }
         pending.putIfAbsent(
                 OffsetCommits.Target.of(entry.commit),
-                new PendingOffset(entry.commit, entry.payer, entry.attemptsLeft - 1));
+                new PendingOffset(entry.commit, entry.epoch, entry.payer, entry.attemptsLeft - 1));
         scheduleFlush();
     }
 
@@ -239,7 +253,9 @@ public final class OffsetRelay {
         OffsetCommit offset = entry.commit;
         Command commit = LeaderFields.redirectable(OffsetWire.COMMIT.request(
                 new OffsetOperations.Commit(offset.group(), offset.topic(), offset.queueId(), offset.offset())));
-        Command request = mayGoBack ? LeaderFields.markOneway(commit) : LeaderFields.markRelayed(commit);
+        Command request = mayGoBack
+                ? LeaderFields.markOneway(commit)
+                : LeaderFields.markRelayed(EpochFields.withEpochOfCommit(commit, entry.epoch));
         return entry.payer == null ? request : entry.payer.stamp(request);
     }
 }

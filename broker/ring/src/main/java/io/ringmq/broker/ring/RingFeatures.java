@@ -32,6 +32,7 @@ import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoreClock;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.metrics.ServiceMetrics;
+import io.ringmq.broker.offset.CommitEpochs;
 import io.ringmq.broker.offset.ConsumptionRates;
 import io.ringmq.broker.offset.DelayedRetryIndex;
 import io.ringmq.broker.offset.MessageCounts;
@@ -179,13 +180,11 @@ final class RingFeatures {
     }
 
     private OffsetCommits makeCommits(Peers toLeader) {
-        return new OffsetCommits(
-                proposals,
-                view,
-                new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting),
-                topics,
-                new OffsetRelay(leader, toLeader, runtime.timer(), settings.offsets()),
-                runtime.timer());
+        RestoredPositions restored =
+                new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting);
+        OffsetRelay relay = new OffsetRelay(
+                leader, toLeader, runtime.timer(), settings.offsets(), new CommitEpochs(view, restored));
+        return new OffsetCommits(proposals, view, restored, topics, relay, runtime.timer());
     }
 
     private void forget(Set<String> deletedTopics, Set<String> deletedGroups) {

@@ -30,7 +30,7 @@ class OffsetRelayTest {
     private final List<Forwarded> passed = new ArrayList<>();
     private @Nullable String address = "10.0.0.1:10911";
     private final OffsetRelay relay =
-            new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 2));
+            new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 2), commit -> 0);
 
     private final class Leader implements RingLeader {
         @Override
@@ -174,7 +174,8 @@ class OffsetRelayTest {
     }
 
     private OffsetRelay buffered(int queues) {
-        OffsetRelay wide = new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000));
+        OffsetRelay wide =
+                new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000), commit -> 0);
         for (int queue = 0; queue < queues; queue++) {
             wide.add(commit(queue, queue));
         }
