@@ -28,7 +28,7 @@ public final class RawSends implements Workload {
     private static final long TIMEOUT_MS = 3_000;
 
     /** A little less than the limit on a producer's properties. */
-    private static final int LONG_VALUE_BYTES = Short.MAX_VALUE - 1_024 - 32;
+    private static final int LONG_VALUE_BYTES = Short.MAX_VALUE - 1_024 - 56;
 
     /** The response codes that docs/guarantees.md calls rejections. */
     static final Set<Integer> REJECTIONS = Set.of(2, 13, 14, 16, 17, 29);

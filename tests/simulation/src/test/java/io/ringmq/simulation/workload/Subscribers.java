@@ -2,7 +2,6 @@ package io.ringmq.simulation.workload;
 
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.consumer.ConsumeOutcome;
-import io.ringmq.client.consumer.Filter;
 import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.client.consumer.PushConsumerBuilder;
 import io.ringmq.client.consumer.ReceivedMessage;
@@ -21,12 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
  * Push consumers that must receive the messages of a topic with their properties. The seed decides whether they
- * filter, broadcast, take batches or read in a zone.
+ * filter, broadcast, take batches, read in a zone or act like stock clients.
  */
 final class Subscribers {
     private final Simulation simulation;
@@ -40,7 +38,7 @@ final class Subscribers {
         this.topic = topic;
         messages = simulation.model(MessageModel.class);
         content = simulation.model(Models.class).add(new ContentModel());
-        subscribe(topic + "-group", Filter.all(), text -> true, false, random);
+        subscribe(topic + "-group", Selection.all(), false, random);
     }
 
     /** Creates a topic that the operator changes and recreates. It mostly has a second group. */
@@ -48,10 +46,12 @@ final class Subscribers {
         ManagedTopic.growing(simulation, topic, TopicOptions.none(), QueueTail.QUEUES, random);
         Subscribers all = new Subscribers(simulation, topic, random);
         String group = topic + "-others";
-        switch (random.nextInt(4)) {
-            case 0 -> all.subscribe(group, Filter.tags("Aa || c"), text -> number(text) % 3 != 1, false, random);
-            case 1 -> all.subscribe(group, Filter.sql("digit > 6"), text -> number(text) % 10 > 6, false, random);
-            case 2 -> all.subscribe(group, Filter.all(), text -> true, true, random);
+        Selection selection =
+                Simulation.oneOf(List.of(Selection.all(), Selection.byTag(), Selection.bySql(random)), random);
+        switch (random.nextInt(6)) {
+            case 0, 1 -> all.subscribe(group, selection, false, random);
+            case 2 -> all.subscribe(group, selection, true, random);
+            case 3, 4 -> all.subscribeLikeStockClient(group, selection, random);
             default -> {}
         }
         return all;
@@ -59,15 +59,17 @@ final class Subscribers {
 
     /** Returns the text of a new message. Some are long enough to be compressed. */
     String nextText() {
-        return (++sent % 4 == 0 ? "_".repeat(200) : "") + topic + "-" + sent;
+        return text(++sent);
+    }
+
+    private String text(int number) {
+        return (number % 4 == 0 ? "_".repeat(200) : "") + topic + "-" + number;
     }
 
     /** Records the beginning of a send, and returns the given properties with those that the filters test. */
     Map<String, String> begin(String text, Map<String, String> others) {
         Map<String, String> properties = new TreeMap<>(others);
-        // The first two tags have the same hash code.
-        properties.put("TAGS", List.of("Aa", "BB", "c").get(number(text) % 3));
-        properties.put("digit", Integer.toString(number(text) % 10));
+        properties.putAll(Selection.properties(number(text)));
         content.sent(text, properties);
         messages.sent(topic, text, Outcome.IN_FLIGHT);
         return properties;
@@ -90,18 +92,33 @@ final class Subscribers {
         return text.hashCode() % 25 == 0;
     }
 
-    private void subscribe(
-            String group, Filter filter, Predicate<String> selected, boolean broadcast, RandomGenerator random) {
+    /** Records what a receiver must get, and returns the recorder of what it gets. */
+    private Consumer<String> expect(String receiver, Selection selection) {
+        simulation.cluster.trace.event(
+                receiver + " subscribes to " + selection.filter().expression().replace('\n', ' '));
+        messages.filter(receiver, text -> selection.selects().test(number(text)));
+        return messages.subscribe(receiver, topic);
+    }
+
+    private void subscribeLikeStockClient(String group, Selection selection, RandomGenerator random) {
+        ManagedGroup.of(simulation, group);
+        Consumer<String> received = expect(group, selection);
+        Consumer<Map<String, String>> byName =
+                properties -> received.accept(text(number(properties.getOrDefault("name", ""))));
+        StockConsumer.start(
+                simulation, new StockConsumer.Subscription(group, topic, selection.filter(), byName), random);
+    }
+
+    private void subscribe(String group, Selection selection, boolean broadcast, RandomGenerator random) {
         ManagedGroup.of(simulation, group);
         for (int member = random.nextInt(2); member >= 0; member--) {
             String receiver = broadcast ? group + " member " + member : group;
-            Consumer<String> received = messages.subscribe(receiver, topic);
-            messages.filter(receiver, selected);
+            Consumer<String> received = expect(receiver, selection);
             PushConsumerBuilder builder = PushConsumer.builder()
                     .runtime(Clients.ofPushConsumer(simulation, "consumer-" + member, group))
                     .nameservers(SimulatedCluster.NAMESERVER)
                     .group(group)
-                    .subscribe(topic, filter)
+                    .subscribe(topic, selection.filter())
                     .startAt(StartPosition.EARLIEST)
                     .batchListener(random.nextInt(1, 4), batch -> consume(batch, received));
             if (random.nextBoolean()) {
