@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +14,12 @@ public final class FinalUploads {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final AtomicLong leftNs = new AtomicLong(TimeUnit.SECONDS.toNanos(10));
+    private final LongSupplier nowNs;
+
+    /** Creates a limit that is measured by a monotonic clock. */
+    public FinalUploads(LongSupplier nowNs) {
+        this.nowNs = nowNs;
+    }
 
     /** Polls a ring's {@link RingBackup#finish} until it returns true or the time is used up. */
     public void await(String ring, BooleanSupplier finish) {
@@ -23,9 +30,9 @@ public final class FinalUploads {
                         ring);
                 return;
             }
-            long startNs = System.nanoTime();
+            long startNs = nowNs.getAsLong();
             LockSupport.parkNanos(POLL_INTERVAL_NS);
-            leftNs.addAndGet(startNs - System.nanoTime());
+            leftNs.addAndGet(startNs - nowNs.getAsLong());
         }
     }
 }

@@ -23,7 +23,7 @@ final class NodeBackup implements AutoCloseable {
     /** One thread for the log, and one for snapshots and sweeps. */
     private static final int THREADS_PER_RING = 2;
 
-    final FinalUploads finalUploads = new FinalUploads();
+    final FinalUploads finalUploads = new FinalUploads(System::nanoTime);
 
     private final BackupSettings settings;
     private final @Nullable ObjectStore store;
