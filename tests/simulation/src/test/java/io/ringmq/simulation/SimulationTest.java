@@ -67,6 +67,8 @@ class SimulationTest {
     @Test
     void messagesThatAreLostBeforeTheirDeliveryFailTheRun() {
         catalog.workloads().put("loss", (simulation, random) -> {
+            // A reset needs the group, which the first heartbeats create.
+            simulation.cluster.scheduler.runFor(1_000);
             Set<String> all = Set.copyOf(simulation.cluster.machines());
             List<Runnable> heals = Stream.of("consumer-0", "consumer-1")
                     .map(machine -> simulation.cluster.network.partition(machine, all))
