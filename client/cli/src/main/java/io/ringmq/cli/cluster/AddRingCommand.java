@@ -84,7 +84,8 @@ final class AddRingCommand implements Callable<Integer> {
             setting.apply(output, values);
             retired.forEach(ring -> output.note("The value leaves out the retired ring " + ring
                     + ". If a balancer checks that ring, name another one there first."));
-            output.note("Open its port as those of the other rings, and run 'ringmq admin rolling-restart'.");
+            output.note(
+                    "Open its port as those of the other rings, and restart the nodes one at a time, as 'ringmq admin rolling-restart' does.");
         }
         return connection.run(session, context -> {
             AddStep step = new AddStep(context, name);

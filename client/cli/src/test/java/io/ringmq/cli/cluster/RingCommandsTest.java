@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class RingCommandsTest {
     private final RemotingServer server =
             new RemotingServer(ServerOptions.defaults("127.0.0.1", 0), handlers(), ConnectionListener.NONE, loops);
     private final int port = server.start();
+    private final AtomicInteger emptyListings = new AtomicInteger();
     private volatile String stage = "retired";
 
     @AfterEach
@@ -57,6 +59,13 @@ class RingCommandsTest {
         assertTrue(run.err().contains("leaves out the retired ring old"), run.err());
         assertFails("add-ring north --port 23021", "uses port 23021");
         assertFails("add-ring old", "old is retired");
+    }
+
+    @Test
+    void aCommandWaitsForNameserversThatHaveJustStarted() {
+        emptyListings.set(1);
+        TestRun run = run("add-ring north");
+        assertEquals(3, run.exitCode(), run.err());
     }
 
     @Test
@@ -134,6 +143,9 @@ class RingCommandsTest {
         List.of("east", "west")
                 .forEach(ring ->
                         rings.put(ring, new BrokerData("c", ring, Map.of(0L, "127.0.0.1:" + port), null, false)));
+        if (emptyListings.getAndDecrement() > 0) {
+            rings.clear();
+        }
         responder.reply(RingFlags.withRocketMqBrokers(
                 request.reply(ResponseCode.SUCCESS, null).withBody(new ClusterInfo(rings, Map.of()).encode()),
                 List.of()));

@@ -65,8 +65,11 @@ public record BrokerTopology(
                 .filter(ring -> context.oldCluster() == null || ring.cluster().equals(context.oldCluster()))
                 .toList();
         if (rings.isEmpty()) {
-            throw new CliException("the nameservers know no ring"
-                    + (context.oldCluster() == null ? "" : " of cluster '" + context.oldCluster() + "'"));
+            // A nameserver that has just started knows no ring yet.
+            throw new UnavailableException(
+                    "the nameservers know no ring"
+                            + (context.oldCluster() == null ? "" : " of cluster '" + context.oldCluster() + "'"),
+                    null);
         }
         if (rings.stream().map(BrokerData::cluster).distinct().count() > 1) {
             throw new CliException("these nameservers serve several clusters; name one with --cluster");
