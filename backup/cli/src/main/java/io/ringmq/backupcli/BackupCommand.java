@@ -144,6 +144,9 @@ final class BackupCommand {
             }
         }
         session.output().print(table, NO_POINT);
+        if (problems.isEmpty()) {
+            session.output().note("All objects of these periods are intact.");
+        }
         return report(problems);
     }
 

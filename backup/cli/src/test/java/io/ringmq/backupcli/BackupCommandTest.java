@@ -185,6 +185,7 @@ class BackupCommandTest {
             String out = node.backup(command).ok();
             assertTrue(out.contains("ring-0") && out.contains("ring_1"), out);
         }
+        assertTrue(node.backup("verify").err().contains("are intact"));
         node.backup("status --max-age 1ms").fails(1, "old");
         node.backup("status --ring other").fails(1, "no backup of ring other");
         node.backup("list --from file:missing").fails(1, "there is no directory");
