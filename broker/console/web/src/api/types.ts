@@ -114,7 +114,6 @@ export type TopicRow = {
   groups: number | null;
   lag: number | null;
   bytes: number | null;
-  archivedBytes: number | null;
 };
 export type GroupRow = {
   name: string;

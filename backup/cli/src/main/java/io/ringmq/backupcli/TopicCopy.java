@@ -18,7 +18,6 @@ import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.TopicBodies;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
-import io.ringmq.remoting.message.TopicRetention;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -36,14 +35,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class TopicCopy {
     private static final String RESTORING = "restoring.from";
 
-    /** The attributes that do not apply to the copy: those of a move between rings, and those that would change its retention. */
-    private static final Set<String> NOT_COPIED = Set.of(
-            TopicBodies.TopicConfig.LATE_SENDS,
-            TopicBodies.TopicConfig.PAUSED_SENDS,
-            RESTORING,
-            TopicRetention.RESERVE_TIME,
-            TopicRetention.RETENTION_MS,
-            TopicRetention.SKIP);
+    /** The attributes of a move between rings, which do not apply to the copy. */
+    private static final Set<String> NOT_COPIED =
+            Set.of(TopicBodies.TopicConfig.LATE_SENDS, TopicBodies.TopicConfig.PAUSED_SENDS, RESTORING);
 
     private final Session session;
     private final ClusterAccess cluster;

@@ -46,7 +46,7 @@ final class HostedRing implements AutoCloseable {
                 ring::trimIndex,
                 this::takeSnapshot,
                 ring.view()::changedSettings,
-                ring::uploadHold);
+                ring.backup()::hold);
     }
 
     private void takeSnapshot() {

@@ -12,6 +12,7 @@ import io.ringmq.broker.metrics.RequestMetrics;
 import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.ServedRing;
+import io.ringmq.broker.runtime.BackupTarget;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.LogApplier;
@@ -43,6 +44,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the rings of a node. */
 final class RingHosting {
@@ -91,7 +93,7 @@ final class RingHosting {
             Path raftFiles = data.raft(endpoint.groupName());
             Ring ring = storage.open(
                     RingSettingsFactory.config(config, endpoint),
-                    runtime(endpoint, executor, workers, resources),
+                    runtime(executor, workers, services.backup().target(endpoint.name(), resources)),
                     services.admin(),
                     guard(endpoint),
                     RestoredData.markOf(data.ring(endpoint.groupName())),
@@ -232,8 +234,7 @@ final class RingHosting {
                 .withFlushMode(config.storage().flush());
     }
 
-    private RingRuntime runtime(RingEndpoint endpoint, DutyPool executor, Workers workers, Closer resources)
-            throws IOException {
+    private RingRuntime runtime(DutyPool executor, Workers workers, @Nullable BackupTarget backup) throws IOException {
         Clock clock = Clock.systemUTC();
         Random random = new Random();
         InetAddress address = InetAddress.getByName(config.network().advertisedAddress());
@@ -250,8 +251,7 @@ final class RingHosting {
                 NodeIntroduction.capacity(config, services.space()),
                 Nameservers.over(config.node().nameservers(), services.remoting()),
                 Peers.over(services.remoting()),
-                services.backup().target(endpoint.name(), resources),
-                services.backup().archive(endpoint.name(), resources));
+                backup);
     }
 
     private ServerOptions serverOptions(RingEndpoint endpoint) {

@@ -32,9 +32,7 @@ public enum Family {
     /**
      * The last message of each key in a compacted topic. Large values are stored in blob files, apart from the keys.
      */
-    ROWS,
-    /** The retentions of topics, and the index of their archived messages. */
-    ARCHIVE;
+    ROWS;
 
     /**
      * Returns whether the family is created only on its first write. A release cannot open a store with a family that

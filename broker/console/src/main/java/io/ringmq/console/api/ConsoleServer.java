@@ -188,7 +188,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private void routeTopicsAndGroups() {
         get("topic/config", TopicActions::config, "name");
-        change("create-topic", TopicActions::create, "name", "rings", "queues", "deduplication", "retention");
+        change("create-topic", TopicActions::create, "name", "rings", "queues", "deduplication");
         change(
                 "change-topic",
                 TopicActions::change,
@@ -198,8 +198,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 "writeQueues",
                 "readable",
                 "writable",
-                "deduplication",
-                "retention");
+                "deduplication");
         change("delete-topic", TopicActions::delete, "name", "rings");
         get("group/config", GroupActions::config, "name");
         change("create-group", GroupActions::create, "name", "rings", "maxRetries", "consume", "broadcast");

@@ -1,7 +1,6 @@
 package io.ringmq.broker.admin;
 
 import io.ringmq.broker.access.LocalAddresses;
-import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.cluster.RingLeader;
@@ -53,7 +52,6 @@ public final class OperatorFeature implements Feature {
     private final RingRuntime runtime;
     private final @Nullable AdminAccess access;
     private final BackupFeature backup;
-    private final ArchiveFeature archive;
 
     /**
      * Creates the feature.
@@ -65,9 +63,7 @@ public final class OperatorFeature implements Feature {
             Verification verification,
             RingLeader leader,
             @Nullable AdminAccess access,
-            BackupFeature backup,
-            ArchiveFeature archive) {
-        this.archive = archive;
+            BackupFeature backup) {
         this.backup = backup;
         identity = ring.identity();
         group = ring.group();
@@ -107,11 +103,7 @@ public final class OperatorFeature implements Feature {
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
                 new ReplicaStatusHandler(
-                        identity,
-                        group,
-                        admin.node(),
-                        runtime.clock(),
-                        new ReplicaStatusHandler.Sources(backup, archive, view)),
+                        identity, group, admin.node(), runtime.clock(), new ReplicaStatusHandler.Sources(backup, view)),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

@@ -1,6 +1,5 @@
 package io.ringmq.broker.admin;
 
-import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.scrub.Scrubber;
@@ -39,7 +38,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
     private final Sources sources;
 
     /** The parts of the ring that add to the status of its Raft group. */
-    record Sources(BackupFeature backup, ArchiveFeature archive, RingView view) {}
+    record Sources(BackupFeature backup, RingView view) {}
 
     ReplicaStatusHandler(RingIdentity identity, RaftGroup group, AdminNode node, Clock clock, Sources sources) {
         this.identity = identity;
@@ -76,8 +75,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         sources.view.featureLevel(),
                         group.membership().introductions().differences(),
                         group.membership().introductions().conflicts()),
-                sources.backup.status(),
-                sources.archive.status());
+                sources.backup.status());
         Command response = request.reply(ResponseCode.SUCCESS, null).withBody(body.encode());
         responder.reply(
                 Retirement.isRetired(group, sources.view)

@@ -11,7 +11,6 @@ import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.LagTopics;
-import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
@@ -225,7 +224,6 @@ final class RingInventory {
     }
 
     private TopicRow row(TopicConfig topic, LongSummaryStatistics lags, MessageCounts held) {
-        RetainedTopic retained = view.archive().topic(topic.name());
         return new TopicRow(
                 topic.name(),
                 (long) topic.queues(),
@@ -233,8 +231,7 @@ final class RingInventory {
                 traffic.storedPerSecond(topic.name()),
                 lags.getCount(),
                 lags.getSum(),
-                null,
-                retained == null ? 0 : retained.extent().bytes());
+                null);
     }
 
     /**

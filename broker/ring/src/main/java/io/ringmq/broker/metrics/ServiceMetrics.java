@@ -1,6 +1,5 @@
 package io.ringmq.broker.metrics;
 
-import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.budget.Budgets;
@@ -44,7 +43,6 @@ public final class ServiceMetrics {
     private final RowView rows;
     private final Throttle throttle;
     private final BackupFeature backup;
-    private final ArchiveFeature archive;
 
     public ServiceMetrics(
             SharedState state,
@@ -56,9 +54,7 @@ public final class ServiceMetrics {
             RowView rows,
             Budgets budgets,
             Throttle throttle,
-            BackupFeature backup,
-            ArchiveFeature archive) {
-        this.archive = archive;
+            BackupFeature backup) {
         this.backup = backup;
         this.state = state;
         this.traffic = traffic;
@@ -84,7 +80,6 @@ public final class ServiceMetrics {
                 1);
         samples.gauge("ringmq_feature_level", "The feature level of the ring.", state.featureLevel());
         budgets(samples);
-        ArchiveMetrics.collect(samples, archive);
         BackupMetrics.collect(samples, backup.status(), leads);
         QuotaMetrics.collect(samples, throttle.limiters(), names);
         for (ClientZone zone : ClientZone.values()) {
@@ -96,10 +91,6 @@ public final class ServiceMetrics {
             clients(samples, names);
             lag.collect(samples, names, nowMs);
         }
-    }
-
-    boolean archiveFails() {
-        return archive.fails();
     }
 
     boolean backupFails() {

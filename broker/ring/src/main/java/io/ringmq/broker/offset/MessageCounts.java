@@ -66,12 +66,9 @@ public final class MessageCounts {
         if (fromOffset >= to) {
             return 0;
         }
-        if (!view.isCompacted(topic)) {
-            return Math.max(0, to - Math.max(fromOffset, view.minOffset(topic, queueId)));
-        }
         long firstInLog = view.firstInLog(topic, queueId);
         long logged = Math.max(0, to - Math.max(fromOffset, firstInLog));
-        if (fromOffset >= firstInLog) {
+        if (fromOffset >= firstInLog || !view.isCompacted(topic)) {
             return logged;
         }
         long from = Math.max(fromOffset, view.minOffset(topic, queueId));

@@ -2,7 +2,6 @@ package io.ringmq.broker.offset;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ClientWorkers;
-import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
@@ -115,8 +114,8 @@ public final class OffsetOperations {
      * happen on a Raft thread.
      */
     private void readOnWorker(Call call, Outcome<Long> outcome, Supplier<Long> reader) {
-        Runnable read = () -> ColdReadException.runOrRepeat(() -> outcome.done(reader.get()), outcome::failed);
-        proposals.read(outcome.after(caughtUp -> workers.resume(call, read)), () -> true);
+        Outcome<Boolean> read = outcome.from(caughtUp -> reader.get());
+        proposals.read(outcome.after(caughtUp -> workers.resume(call, () -> read.done(true))), () -> true);
     }
 
     private long find(Search search) {

@@ -10,6 +10,7 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -98,8 +99,9 @@ public final class ResetPlan {
     private RetryFence makeFence() {
         long afterEarlier = 0;
         for (Move move : moves.values()) {
-            long first = view.queues().positionFrom(topic, move.queueId, move.to);
-            firstRepeated = first < 0 ? firstRepeated : Math.min(firstRepeated, first);
+            for (QueueEntry first : view.read(topic, move.queueId, move.to, 1)) {
+                firstRepeated = Math.min(firstRepeated, first.physicalOffset());
+            }
             afterEarlier = Math.max(afterEarlier, afterLastBefore(move.queueId, move.to));
         }
         int queueId = moves.size() == view.readQueues(topic) ? RetryFence.ALL_QUEUES : moves.firstKey();
@@ -117,7 +119,8 @@ public final class ResetPlan {
 
     /** Returns a physical offset greater than that of every message before a queue offset. */
     private long afterLastBefore(int queueId, long offset) {
-        return view.queues().positionBefore(topic, queueId, offset) + 1;
+        QueueEntry last = view.lastBefore(topic, queueId, offset);
+        return last == null ? 0 : last.physicalOffset() + 1;
     }
 
     private void discard(RetryFence by, List<String> retryTopics) {

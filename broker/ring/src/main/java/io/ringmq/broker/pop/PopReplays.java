@@ -1,6 +1,5 @@
 package io.ringmq.broker.pop;
 
-import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.pop.BatchHolders.HeldBatch;
 import io.ringmq.broker.pop.BatchHolders.Holder;
@@ -134,13 +133,7 @@ final class PopReplays {
         if (held == null || offsets.isEmpty()) {
             return false;
         }
-        PopSelection selection;
-        try {
-            selection = select(held, offsets);
-        } catch (ColdReadException e) {
-            dueMs.replace(held, nowMs());
-            throw e;
-        }
+        PopSelection selection = select(held, offsets);
         if (!pop.call().reserve(PopService.withHandles(pop, selection.bytes()))) {
             dueMs.replace(held, nowMs());
             return false;

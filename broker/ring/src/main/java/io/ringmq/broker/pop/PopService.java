@@ -3,7 +3,6 @@ package io.ringmq.broker.pop;
 import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
-import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
@@ -116,12 +115,8 @@ final class PopService {
 
     private void attempt(PendingPop pop, int attemptNumber) {
         Runnable selecting = () -> attempt(pop, attemptNumber, selector.limits().maxBytes());
-        try {
-            if (!replays.serve(pop, task -> workers.resume(pop.call(), () -> runGuarded(pop, task)), selecting)) {
-                selecting.run();
-            }
-        } catch (ColdReadException e) {
-            e.resume(pop.call(), workers, pop.outcome(), () -> runGuarded(pop, () -> attempt(pop, attemptNumber + 1)));
+        if (!replays.serve(pop, task -> workers.resume(pop.call(), () -> runGuarded(pop, task)), selecting)) {
+            selecting.run();
         }
     }
 
@@ -271,7 +266,7 @@ final class PopService {
                     remainingBytes -= selection.bytes();
                 }
             } catch (RuntimeException e) {
-                failure = failure instanceof ColdReadException ? failure : e;
+                failure = e;
                 if (!chosen.isEmpty()) {
                     break;
                 }

@@ -7,7 +7,6 @@ import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.BrokerFeature;
 import io.ringmq.broker.admin.OperatorFeature;
-import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.budget.Capacity;
@@ -117,7 +116,6 @@ final class RingFeatures {
     private final RingServices ring;
     private final StepOperation steps;
     private final BackupFeature backup;
-    private final ArchiveFeature archive;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToNotify;
 
@@ -170,8 +168,7 @@ final class RingFeatures {
         transactions = makeTransactions(rowBudget);
         replicasToNotify = forwarder.isBehindOneAddress() ? null : otherReplicas();
         backup = new BackupFeature(group, view, proposals, runtime);
-        archive = new ArchiveFeature(ring, settings.retention());
-        all = new ArrayList<>(List.of(makeClock(), backup, archive));
+        all = new ArrayList<>(List.of(makeClock(), backup));
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));
         ReplyFeature replies = makeReplies();
@@ -338,8 +335,7 @@ final class RingFeatures {
                 versions,
                 routes,
                 membership.consumers()::subscribing,
-                commits::flush,
-                archive.policy()));
+                commits::flush));
         all.add(new GroupConfigFeature(proposals, view, topics.creations(), versions, routes));
         all.add(new GroupExpiry(
                 proposals,
@@ -371,7 +367,7 @@ final class RingFeatures {
                 membership.consumers(),
                 this::counts,
                 settings.effective()));
-        all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive));
+        all.add(new OperatorFeature(ring, verification, leader, admin, backup));
     }
 
     /** Returns the handlers of all features. */
@@ -399,10 +395,6 @@ final class RingFeatures {
     /** Returns the operation that commits steps on the leader. */
     StepOperation steps() {
         return steps;
-    }
-
-    ArchiveFeature archive() {
-        return archive;
     }
 
     BackupFeature backup() {
@@ -436,7 +428,6 @@ final class RingFeatures {
                 parts.rows().view(),
                 budgets(),
                 ring.throttle(),
-                backup,
-                archive);
+                backup);
     }
 }

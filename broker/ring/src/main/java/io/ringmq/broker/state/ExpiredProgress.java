@@ -120,10 +120,7 @@ public final class ExpiredProgress {
             return offset;
         }
         String name = topic.config().name();
-        long first = position == 0 ? 0 : queues.firstFrom(name, queueId, position);
-        // The position may lie in the archive. The group then receives messages again rather than skipping any.
-        boolean mayBeArchived = topic.retained() != null && first == queues.firstInLog(name, queueId);
-        return position == 0 || mayBeArchived ? queues.minOffset(name, queueId) : first;
+        return position == 0 ? queues.minOffset(name, queueId) : queues.firstFrom(name, queueId, position);
     }
 
     /**

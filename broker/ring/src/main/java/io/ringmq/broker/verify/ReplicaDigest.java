@@ -43,8 +43,7 @@ final class ReplicaDigest {
                 continue;
             }
             // A replica of an earlier release has no such part.
-            int level = family == Family.ARCHIVE ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
-            if (!family.isCreatedLazily() || FeatureLevel.storedIn(state) >= level) {
+            if (!family.isCreatedLazily() || FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_3) {
                 todo.add(new FamilyDigest(family, mark.fromOffset(), state));
             }
         }

@@ -305,8 +305,7 @@ public final class Replica {
                 Peers.over(transport),
                 cluster.settings.backup
                         ? cluster.bucket.target(node, started, cluster.settings.backupAllowsGaps)
-                        : null,
-                cluster.settings.archive ? cluster.bucket.archive(node, started) : null);
+                        : null);
     }
 
     private RingSettings settings() {

@@ -1,4 +1,0 @@
-@NullMarked
-package io.ringmq.broker.archive;
-
-import org.jspecify.annotations.NullMarked;
