@@ -52,8 +52,7 @@ final class JRaftGroup implements RaftGroup {
         this.lifecycle = lifecycle;
         this.accumulator = new ProposalAccumulator(
                 options.accumulator(), lifecycle.maxProposalBytes(), this::replicate, leadership::notLeaderException);
-        this.membership = new JRaftMembership(
-                this, node, leadership, accumulator, contact, options.timing().electionTimeoutMs());
+        this.membership = new JRaftMembership(this, node, leadership, accumulator, contact);
         this.participation = participation;
         this.contact = contact;
         participation.attach(this);

@@ -39,7 +39,6 @@ final class JRaftMembership implements GroupMembership {
     private final LeadershipState leadership;
     private final ProposalAccumulator proposals;
     private final PeerMonitor contact;
-    private final int electionTimeoutMs;
     private final AtomicBoolean changing = new AtomicBoolean();
 
     JRaftMembership(
@@ -47,14 +46,12 @@ final class JRaftMembership implements GroupMembership {
             NodeImpl node,
             LeadershipState leadership,
             ProposalAccumulator proposals,
-            PeerMonitor contact,
-            int electionTimeoutMs) {
+            PeerMonitor contact) {
         this.group = group;
         this.node = node;
         this.leadership = leadership;
         this.proposals = proposals;
         this.contact = contact;
-        this.electionTimeoutMs = electionTimeoutMs;
     }
 
     @Override
@@ -100,7 +97,7 @@ final class JRaftMembership implements GroupMembership {
         boolean settled = !changing.get() && group.isLeader() && group.term() == term;
         return settled
                 ? new RejoinRule.Leader(
-                        term, view, leadership.featureLevel(), introductions().own(), electionTimeoutMs)
+                        term, view, leadership.featureLevel(), introductions().own(), electionTimeoutMs())
                 : null;
     }
 
@@ -165,9 +162,9 @@ final class JRaftMembership implements GroupMembership {
 
     /** Returns a future that completes in the background with the learner's view, or null if it does not respond. */
     private CompletableFuture<@Nullable PeerView> queryLearner(RaftPeer peer) {
-        return contact.views(List.of(peer))
-                .thenCompose(views -> contact.checkConnected(peer)
-                        .<@Nullable PeerView>thenApply(connected -> connected ? views.get(peer) : null));
+        return contact.view(peer, electionTimeoutMs())
+                .thenCompose(view -> contact.checkConnected(peer)
+                        .<@Nullable PeerView>thenApply(connected -> connected ? view : null));
     }
 
     private void requireCaughtUp(Progress progress, @Nullable PeerView learner) {
@@ -206,7 +203,7 @@ final class JRaftMembership implements GroupMembership {
 
     private CompletableFuture<Void> addVoter(PeerId peer) {
         CompletableFuture<Void> added = change(done -> node.addPeer(peer, done));
-        contact.repeatDuring(added, electionTimeoutMs, this::proposeEmptyEntry);
+        contact.repeatDuring(added, electionTimeoutMs(), this::proposeEmptyEntry);
         return added;
     }
 
@@ -284,7 +281,7 @@ final class JRaftMembership implements GroupMembership {
     private CompletableFuture<Void> drainAndTransferTo(RaftPeer target) {
         CompletableFuture<Void> drained = proposals.pause();
         // Continue asynchronously, because the apply thread must not wait for JRaft's lock.
-        return drained.completeOnTimeout(null, electionTimeoutMs, TimeUnit.MILLISECONDS)
+        return drained.completeOnTimeout(null, electionTimeoutMs(), TimeUnit.MILLISECONDS)
                 .thenComposeAsync(done -> {
                     try {
                         return transferTo(target);
@@ -298,7 +295,7 @@ final class JRaftMembership implements GroupMembership {
         CompletableFuture<Void> handover = leadership.transferResult();
         Status started = node.transferLeadershipTo(JRaftPeers.peerId(target));
         if (started.isOk()) {
-            return handover.orTimeout(3L * electionTimeoutMs, TimeUnit.MILLISECONDS);
+            return handover.orTimeout(3L * electionTimeoutMs(), TimeUnit.MILLISECONDS);
         }
         return CompletableFuture.failedFuture(
                 started.getRaftError() == RaftError.EPERM
@@ -334,8 +331,13 @@ final class JRaftMembership implements GroupMembership {
         }
     }
 
+    /** Returns the timeout that JRaft uses now. */
+    private int electionTimeoutMs() {
+        return node.getOptions().getElectionTimeoutMs();
+    }
+
     private boolean inContact(Progress progress) {
-        return progress.lastContactMs() <= electionTimeoutMs;
+        return progress.lastContactMs() <= electionTimeoutMs();
     }
 
     /**

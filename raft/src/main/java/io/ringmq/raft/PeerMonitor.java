@@ -93,11 +93,21 @@ final class PeerMonitor {
      * second.
      */
     CompletableFuture<Map<RaftPeer, PeerView>> views(Collection<RaftPeer> peers) {
+        return views(peers, SURVEY_TIMEOUT_MS);
+    }
+
+    /** Returns a peer's view, or null if it stays silent for an election timeout, or for half a second if that is more. */
+    CompletableFuture<@Nullable PeerView> view(RaftPeer peer, int electionTimeoutMs) {
+        return views(List.of(peer), Math.max(SURVEY_TIMEOUT_MS, electionTimeoutMs))
+                .<@Nullable PeerView>thenApply(views -> views.get(peer));
+    }
+
+    private CompletableFuture<Map<RaftPeer, PeerView>> views(Collection<RaftPeer> peers, int timeoutMs) {
         Map<RaftPeer, PeerView> responses = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> futures = new ArrayList<>();
         for (RaftPeer peer : peers) {
             futures.add(transport
-                    .view(JRaftPeers.endpoint(peer), group, SURVEY_TIMEOUT_MS)
+                    .view(JRaftPeers.endpoint(peer), group, timeoutMs)
                     .thenAccept(view -> {
                         introductions.onReport(peer, view.introduction());
                         responses.put(peer, view);
