@@ -86,6 +86,8 @@ final class Installs {
     }
 
     static void remove(Shell shell, String namespace) {
+        // If a namespace still has pods, Kubernetes looks at it again only after half of their grace period.
+        shell.run("kubectl -n " + namespace + " delete statefulsets,pods --all --cascade=foreground --timeout 3m");
         shell.run("kubectl delete namespace " + namespace + " --timeout 3m");
     }
 }
