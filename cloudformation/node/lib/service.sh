@@ -25,8 +25,7 @@ own_settings() {
     list+=${list:+;}${PREFIX}ring-$ring:$((FIRST_PORT + ring * PORTS_APART))
   done
   printf '%s\n' "clusterName=$CLUSTER" "nodeId=$NODE" "members=$MEMBERS" "rings=$list" "namesrvAddr=$NAMESERVERS" supervised=true httpPort=5557 \
-    bindAddress=0.0.0.0 "advertisedAddress=$ADDRESS" "dataDir=$DATA/broker" "rejoinVolume=$DATA" "adminKeyFile=$SETTINGS_DIR/admin.key" \
-    electionTimeoutMs=1000
+    bindAddress=0.0.0.0 "advertisedAddress=$ADDRESS" "dataDir=$DATA/broker" "rejoinVolume=$DATA" "adminKeyFile=$SETTINGS_DIR/admin.key"
   [ "$JOINS" = true ] || echo embeddedNamesrvPort=9876
   [ "$GRPC" != true ] || echo grpcPort=8081
   [ -z "$ZONE" ] || echo "zone=$ZONE"

@@ -17,8 +17,8 @@ rings:
 retiredRings: []
 
 # Keys of docs/reference/configuration.md. clusterName and segmentBytes are fixed.
-settings:
-  electionTimeoutMs: 1000
+# Unless electionTimeoutMs is set here, the election timeout adapts between 1 and 5 seconds.
+settings: {}
 javaOptions: []
 
 # The heap is a third of the memory limit. The threads follow the CPU limit, or else the CPU request.

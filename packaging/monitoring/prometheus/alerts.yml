@@ -54,7 +54,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Ring {{ $labels.node_id }} lost its leader three times in 15 minutes."
-          description: Check for disk stalls, network outages and garbage collection pauses. Raise electionTimeoutMs if they are normal.
+          description: Check for disk stalls, network outages and garbage collection pauses. If they are normal, raise maxElectionTimeoutMs.
 
       - alert: RingMQSlowDisk
         expr: histogram_quantile(0.99, rate(ringmq_store_fsync_seconds_bucket[5m])) > 0.25

@@ -55,6 +55,7 @@
   "unreadyDisconnectSec" 10
   "accessControl" (ternary "enforcing" "disabled" .Values.auth.enabled)
   "tlsMode" (ternary "enforcing" "disabled" .Values.tls.enabled)
+  | merge (hasKey .Values.settings "electionTimeoutMs" | ternary dict (dict "electionTimeoutMs" 1000 "maxElectionTimeoutMs" 5000))
   | toJson }}
 {{- end }}
 

@@ -162,7 +162,7 @@ final class JRaftMembership implements GroupMembership {
 
     /** Returns a future that completes in the background with the learner's view, or null if it does not respond. */
     private CompletableFuture<@Nullable PeerView> queryLearner(RaftPeer peer) {
-        return contact.view(peer, electionTimeoutMs())
+        return contact.view(peer)
                 .thenCompose(view -> contact.checkConnected(peer)
                         .<@Nullable PeerView>thenApply(connected -> connected ? view : null));
     }
@@ -331,9 +331,8 @@ final class JRaftMembership implements GroupMembership {
         }
     }
 
-    /** Returns the timeout that JRaft uses now. */
     private int electionTimeoutMs() {
-        return node.getOptions().getElectionTimeoutMs();
+        return contact.electionTimeoutMs();
     }
 
     private boolean inContact(Progress progress) {

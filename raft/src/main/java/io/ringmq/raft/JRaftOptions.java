@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.ringmq.raft.RaftGroupOptions.RaftTiming;
 import io.ringmq.raft.rpc.BlockingThreads.PeerLanes;
+import io.ringmq.raft.rpc.GroupNode;
 import io.ringmq.raft.rpc.RaftTransport;
 import io.ringmq.raft.rpc.TransportNodeOptions;
 import io.ringmq.raft.storage.PrefetchedEntries;
@@ -36,8 +37,8 @@ final class JRaftOptions {
 
     private JRaftOptions() {}
 
-    static TransportNodeOptions nodeOptions(RaftGroupOptions group, RaftTransport transport) {
-        TransportNodeOptions options = new TransportNodeOptions(transport);
+    static TransportNodeOptions nodeOptions(RaftGroupOptions group, RaftTransport transport, GroupNode node) {
+        TransportNodeOptions options = new TransportNodeOptions(transport, node);
         options.setElectionTimeoutMs(group.timing().electionTimeoutMs());
         // Our storage ignores these URIs, but JRaft requires them.
         options.setLogUri(group.name());

@@ -66,6 +66,11 @@ final class PeerMonitor {
         this.introductions = introductions.apply(this);
     }
 
+    /** Returns the configured election timeout. A raised one would let a dead member pass for a live one. */
+    int electionTimeoutMs() {
+        return node.configuredTimeoutMs();
+    }
+
     MemberIntroductions introductions() {
         return introductions;
     }
@@ -97,8 +102,8 @@ final class PeerMonitor {
     }
 
     /** Returns a peer's view, or null if it stays silent for an election timeout, or for half a second if that is more. */
-    CompletableFuture<@Nullable PeerView> view(RaftPeer peer, int electionTimeoutMs) {
-        return views(List.of(peer), Math.max(SURVEY_TIMEOUT_MS, electionTimeoutMs))
+    CompletableFuture<@Nullable PeerView> view(RaftPeer peer) {
+        return views(List.of(peer), Math.max(SURVEY_TIMEOUT_MS, electionTimeoutMs()))
                 .<@Nullable PeerView>thenApply(views -> views.get(peer));
     }
 

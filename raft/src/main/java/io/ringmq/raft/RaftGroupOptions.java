@@ -43,18 +43,27 @@ public record RaftGroupOptions(
     /**
      * The election timing of a group, which is the same on all members.
      *
-     * <p>A dead leader is detected after one to about two election timeouts. The timeout must stay well above the
-     * longest process pause plus a round trip plus one fsync.
+     * <p>A leader whose port is closed is replaced at once, and a silent one after one to about two election timeouts.
      *
      * @param electionTimeoutMs the time without contact to the leader after which a follower starts an election
      * @param maxElectionDelayMs the upper bound of the random delay that is added to the timeout to avoid split votes
      * @param heartbeatFactor the number of heartbeats per election timeout
+     * @param maxElectionTimeoutMs the limit up to which the timeout rises after pauses of the members
      */
-    public record RaftTiming(int electionTimeoutMs, int maxElectionDelayMs, int heartbeatFactor) {
+    public record RaftTiming(
+            int electionTimeoutMs, int maxElectionDelayMs, int heartbeatFactor, int maxElectionTimeoutMs) {
+        /** Creates a timing with a fixed election timeout. */
+        public RaftTiming(int electionTimeoutMs, int maxElectionDelayMs, int heartbeatFactor) {
+            this(electionTimeoutMs, maxElectionDelayMs, heartbeatFactor, electionTimeoutMs);
+        }
 
         public RaftTiming {
             if (electionTimeoutMs < 50) {
                 throw new IllegalArgumentException("electionTimeoutMs " + electionTimeoutMs + " is below 50");
+            }
+            if (maxElectionTimeoutMs < electionTimeoutMs) {
+                throw new IllegalArgumentException("maxElectionTimeoutMs " + maxElectionTimeoutMs
+                        + " is below electionTimeoutMs " + electionTimeoutMs);
             }
             if (maxElectionDelayMs < 1) {
                 throw new IllegalArgumentException("maxElectionDelayMs " + maxElectionDelayMs + " is below 1");
@@ -64,9 +73,9 @@ public record RaftGroupOptions(
             }
         }
 
-        /** Returns an election timeout of 500 ms, a random delay of up to 150 ms and 5 heartbeats per timeout. */
+        /** Returns an election timeout of 500 ms to 5 s, a random delay of up to 150 ms and 5 heartbeats per timeout. */
         public static RaftTiming defaults() {
-            return new RaftTiming(500, 150, 5);
+            return new RaftTiming(500, 150, 5, 5_000);
         }
     }
 

@@ -25,6 +25,7 @@ import io.ringmq.raft.storage.BootSnapshot;
 import io.ringmq.raft.storage.GroupStorage;
 import io.ringmq.raft.storage.OriginFile;
 import io.ringmq.raft.storage.RejoinFile;
+import io.ringmq.raft.timer.FailureDetector;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FlushMode;
@@ -145,7 +146,6 @@ public final class RaftHost implements AutoCloseable {
         }
         JRaftOptions.registerThreadPool(group.name(), transport.eventLoops());
         admit(group, List.of());
-        transport.accommodateElectionTimeout(group.timing().electionTimeoutMs());
         GroupStats stats = GroupStats.startingNow(
                 Clock.systemUTC(), System::nanoTime, group.timing().electionTimeoutMs());
         GroupFiles files =
@@ -229,16 +229,12 @@ public final class RaftHost implements AutoCloseable {
             long bootIndex,
             boolean joins) {
         LeadershipState leadership = new LeadershipState(group.name(), options.self(), applier, files.stats());
-        NodeImpl node = new GroupNode(
-                group.name(),
-                JRaftPeers.peerId(options.self()),
-                files.meta()::term,
-                files.stats().leaders(),
-                System::nanoTime);
+        GroupNode node = node(group, files);
         GroupSnapshots snapshots =
                 new GroupSnapshots(group.name(), node, files, snapshotOptions, bootIndex, snapshotWork);
         GroupLifecycle lifecycle = new GroupLifecycle(group, node, files, snapshots, this::onGroupClosed);
-        var nodeOptions = JRaftOptions.nodeOptions(group, transport);
+        var nodeOptions = JRaftOptions.nodeOptions(group, transport, node);
+        files.stats().leaders().followTimeout(nodeOptions::currentTimeoutMs);
         PeerMonitor contact = contact(group, node, nodeOptions, files.log());
         OriginFile origin = origin(group, files);
         Supplier<@Nullable Members> members = () -> BootSnapshot.latest(files.log(), snapshots.newest());
@@ -285,6 +281,21 @@ public final class RaftHost implements AutoCloseable {
         groups.add(opened);
         discovery.register(group, opened.membership(), contact, known -> admit(group, known));
         return opened;
+    }
+
+    private GroupNode node(RaftGroupOptions group, GroupFiles files) {
+        PeerId self = JRaftPeers.peerId(options.self());
+        FailureDetector detector = new FailureDetector(
+                group.name(),
+                self.toString(),
+                group.members().stream()
+                        .map(member -> JRaftPeers.peerId(member).toString())
+                        .toList(),
+                group.timing().electionTimeoutMs(),
+                group.timing().maxElectionTimeoutMs(),
+                System::nanoTime);
+        return new GroupNode(
+                group.name(), self, files.meta()::term, files.stats().leaders(), detector, System::nanoTime);
     }
 
     private void startRejoining(GroupLifecycle lifecycle, Rejoining rejoining) {

@@ -314,7 +314,7 @@ final class LocalCluster implements AutoCloseable {
         return leader();
     }
 
-    private void setElectionTimeout(List<Member> members, int timeoutMs) {
+    void setElectionTimeout(List<Member> members, int timeoutMs) {
         for (Member member : members) {
             Node node = NodeManager.getInstance().get(group, JRaftPeers.peerId(member.group.self()));
             if (node != null) {

@@ -208,7 +208,11 @@ final class RingHosting {
                 members,
                 new NioDisk(files),
                 logOptions(config),
-                new RaftTiming(raft.electionTimeoutMs(), raft.electionJitterMs(), raft.heartbeatsPerElectionTimeout()),
+                new RaftTiming(
+                        raft.electionTimeoutMs(),
+                        raft.electionJitterMs(),
+                        raft.heartbeatsPerElectionTimeout(),
+                        raft.maxElectionTimeoutMs()),
                 new AccumulatorOptions(
                         raft.maxBatchesInFlight(),
                         raft.maxBatchBytes(),

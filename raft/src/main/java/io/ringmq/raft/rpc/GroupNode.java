@@ -1,17 +1,25 @@
 package io.ringmq.raft.rpc;
 
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.ringmq.raft.stats.LeaderHistory;
+import io.ringmq.raft.timer.ElectionTimer;
+import io.ringmq.raft.timer.FailureDetector;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A JRaft node that can handle entries and heartbeats without blocking, or else decline to. JRaft forces a new term and
@@ -19,6 +27,7 @@ import java.util.function.LongSupplier;
  * other groups.
  */
 public final class GroupNode extends NodeImpl {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupNode.class);
 
     /** A thread that does not write to disk holds the lock only for microseconds. */
     private static final int LOCK_TIMEOUT_MS = 2;
@@ -26,17 +35,66 @@ public final class GroupNode extends NodeImpl {
     private final LongSupplier savedTerm;
     private final LeaderHistory leaders;
     private final CommitThrottle commitThrottle;
+    private final FailureDetector detector;
+    private final ElectionTimer electionTimer;
+    private volatile @Nullable Configuration lastKnownMembers;
 
     /**
      * Creates a node.
      *
      * @param savedTerm supplies the term on disk; any thread may call it
      */
-    public GroupNode(String group, PeerId self, LongSupplier savedTerm, LeaderHistory leaders, LongSupplier nanoClock) {
+    public GroupNode(
+            String group,
+            PeerId self,
+            LongSupplier savedTerm,
+            LeaderHistory leaders,
+            FailureDetector detector,
+            LongSupplier nanoClock) {
         super(group, self);
         this.savedTerm = savedTerm;
         this.leaders = leaders;
+        this.detector = detector;
         commitThrottle = new CommitThrottle(nanoClock);
+        electionTimer = new ElectionTimer(detector, savedTerm);
+    }
+
+    @Override
+    public boolean init(NodeOptions options) {
+        return electionTimer.provideTo(() -> super.init(options));
+    }
+
+    FailureDetector detector() {
+        return detector;
+    }
+
+    /** Returns whether the leader of this node's term is known to be dead. */
+    boolean isLeaderDead() {
+        return detector.isLeaderDead(savedTerm.getAsLong());
+    }
+
+    /** Handles the response to a heartbeat, without blocking. The pauses of a learner say nothing about elections. */
+    void onResponse(Endpoint peer, long term) {
+        if (readLock.tryLock()) {
+            try {
+                lastKnownMembers = getCurrentConf();
+            } finally {
+                readLock.unlock();
+            }
+        }
+        Configuration members = lastKnownMembers;
+        if (members != null && members.contains(new PeerId(peer, 0))) {
+            detector.onResponse(peer.toString(), term);
+        }
+    }
+
+    /** Handles a refused connection to a peer, without blocking. */
+    void onRefused(Endpoint peer) {
+        if (detector.onRefused(peer.toString()) && isLeaderDead()) {
+            LOG.info("Group {}: the port of its leader {} is closed; electing another", getGroupId(), peer);
+            leaders.leaderDied(savedTerm.getAsLong());
+            electionTimer.onLeaderDead();
+        }
     }
 
     /**
@@ -61,6 +119,7 @@ public final class GroupNode extends NodeImpl {
     @Override
     public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
         leaders.recordContact(request.getTerm(), request.getCommittedIndex());
+        detector.onRequest(request.getServerId(), request.getTerm());
         return super.handleAppendEntriesRequest(commitThrottle.throttle(request), done);
     }
 

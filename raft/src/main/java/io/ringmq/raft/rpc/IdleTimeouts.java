@@ -25,9 +25,9 @@ final class IdleTimeouts {
         this.nanoClock = nanoClock;
     }
 
-    /** Registers the election timeout of a group that uses the connections. The longest one counts. */
-    synchronized void accommodateElectionTimeout(int electionTimeoutMs) {
-        controlMs = Math.max(controlMs, (long) CONTROL_TIMEOUTS * electionTimeoutMs);
+    /** Sets the longest election timeout of the groups that use the connections. */
+    void setElectionTimeout(int electionTimeoutMs) {
+        controlMs = Math.max(SHORTEST_CONTROL_MS, (long) CONTROL_TIMEOUTS * electionTimeoutMs);
     }
 
     long nowNanos() {

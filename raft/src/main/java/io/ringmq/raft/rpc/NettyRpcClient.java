@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,8 +54,8 @@ final class NettyRpcClient implements RpcClient {
     /** Leaves the connections open, because other groups share them. */
     @Override
     public void shutdown() {
-        if (replicators != null) {
-            transport().removeReplicators(replicators);
+        if (node != null) {
+            transport().removeNode(node);
         }
     }
 
@@ -111,8 +112,32 @@ final class NettyRpcClient implements RpcClient {
                     .track(append, callback);
             transport().link(endpoint).send(append, entries, timeoutMs);
             entries.sent();
+        } else if (nodeOptions != null && request instanceof AppendEntriesRequest heartbeat) {
+            InvokeCallback observed = new HeartbeatCallback(
+                    nodeOptions.node(), endpoint, heartbeat.getTerm(), LeadershipCheck.serializeIfCheck(callback));
+            // JRaft's own value is half of the timeout with which it started.
+            transport()
+                    .link(endpoint)
+                    .send(heartbeat, observed, Math.max(timeoutMs, nodeOptions.currentTimeoutMs() / 2));
         } else {
-            transport().link(endpoint).send((Message) request, LeadershipCheck.serializeIfCheck(callback), timeoutMs);
+            transport().link(endpoint).send((Message) request, callback, timeoutMs);
+        }
+    }
+
+    /** Reports a follower's response to the failure detector. */
+    private record HeartbeatCallback(GroupNode node, Endpoint follower, long term, InvokeCallback callback)
+            implements InvokeCallback {
+        @Override
+        public void complete(@Nullable Object result, @Nullable Throwable failure) {
+            if (failure == null) {
+                node.onResponse(follower, term);
+            }
+            callback.complete(result, failure);
+        }
+
+        @Override
+        public Executor executor() {
+            return callback.executor();
         }
     }
 }

@@ -9,8 +9,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslHandler;
 import io.ringmq.raft.rpc.HelloExchange.CloseOnError;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +28,13 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
-    private static final int INITIAL_BACKOFF_MS = 50;
+    private static final int INITIAL_BACKOFF_MS = 10;
     private static final int MAX_BACKOFF_MS = 500;
+    /**
+     * The number of refusals that are reported after a connection is lost. The peer's last requests may be handled after
+     * the first one. A port that goes on refusing while its node is heard is behind a firewall.
+     */
+    private static final int REPORTED_REFUSALS = 4;
 
     private record Established(Channel channel, InFlightCalls calls, FrameCompressor compressor) {}
 
@@ -36,6 +43,7 @@ final class PeerConnection {
     private final Bootstrap bootstrap;
     private final SharedSettings settings;
     private final Runnable onEstablished;
+    private final Runnable onRefused;
     private final AtomicInteger nextCorrelation = new AtomicInteger();
     private volatile @Nullable Established established;
     private boolean connecting;
@@ -49,6 +57,7 @@ final class PeerConnection {
     /** The likely reason for losing the connection, if it is related to TLS. */
     private volatile String tlsProblem = "";
 
+    private final AtomicInteger refusalsToReport = new AtomicInteger();
     private int backoffMs = INITIAL_BACKOFF_MS;
 
     /**
@@ -67,12 +76,20 @@ final class PeerConnection {
      * Creates an unconnected instance.
      *
      * @param template the event loops and options; the handler is set here
+     * @param onRefused runs when the connection was lost, and the peer's host reports that nothing listens on the port
      */
-    PeerConnection(Endpoint peer, Lane lane, Bootstrap template, SharedSettings settings, Runnable onEstablished) {
+    PeerConnection(
+            Endpoint peer,
+            Lane lane,
+            Bootstrap template,
+            SharedSettings settings,
+            Runnable onEstablished,
+            Runnable onRefused) {
         this.peer = peer;
         this.lane = lane;
         this.settings = settings;
         this.onEstablished = onEstablished;
+        this.onRefused = onRefused;
         this.bootstrap = template.clone().handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
@@ -121,8 +138,16 @@ final class PeerConnection {
             } else {
                 LOG.debug("No Raft connection to {}: {}", peer, String.valueOf(done.cause()));
                 lost("");
+                if (isRefusal(done.cause()) && refusalsToReport.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                    onRefused.run();
+                }
             }
         });
+    }
+
+    // Netty reports its connect timeout with a subclass. An unreachable host or network has another class.
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
     }
 
     // The name is resolved on every attempt, so that it may move to another address.
@@ -134,6 +159,7 @@ final class PeerConnection {
         InFlightCalls calls = new InFlightCalls(channel, lane, settings.idleTimeouts(), this::disconnected);
         synchronized (this) {
             backoffMs = INITIAL_BACKOFF_MS;
+            refusalsToReport.set(REPORTED_REFUSALS);
             established = new Established(channel, calls, compressor);
             tlsProblem = "";
             if (reportedProblem != null) {

@@ -27,10 +27,13 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.ringmq.raft.rpc.HelloExchange.CloseOnError;
+import io.ringmq.raft.timer.FailureDetector;
 import io.ringmq.raft.tls.RaftTls;
+import io.ringmq.store.BackgroundTasks;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -82,11 +85,8 @@ public final class RaftTransport implements AutoCloseable {
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Map<Endpoint, PeerLink> links = new ConcurrentHashMap<>();
     private final Map<String, ParticipationGate> gates = new ConcurrentHashMap<>();
-    /**
-     * The replicators of each group, and the lane on which they are checked. A check takes the lock of the group's
-     * node.
-     */
-    private final Map<ReplicatorGroup, BlockingLane> replicators = new ConcurrentHashMap<>();
+    /** The running nodes, and the lanes on which their replicators are checked. A check takes the node's lock. */
+    private final Map<TransportNodeOptions, BlockingLane> nodes = new ConcurrentHashMap<>();
 
     private final ThreadPoolExecutor copyExecutor = new ThreadPoolExecutor(
             1,
@@ -109,6 +109,7 @@ public final class RaftTransport implements AutoCloseable {
         dispatcher = new RequestDispatcher(options.self(), threads, options.rpcThreads(), copyExecutor, gates);
         server = listen();
         NodeManager.getInstance().addAddress(options.self());
+        var unused = BackgroundTasks.schedulePeriodic(loops, "detecting pauses", FailureDetector.TICK_MS, this::tick);
     }
 
     /**
@@ -209,14 +210,14 @@ public final class RaftTransport implements AutoCloseable {
 
     private PeerLink newLink(Endpoint peer) {
         Bootstrap template = template(loops);
-        return new PeerLink(
-                lane -> new PeerConnection(peer, lane, template, connectionSettings(), () -> established(peer)));
+        return new PeerLink(lane -> new PeerConnection(
+                peer, lane, template, connectionSettings(), () -> established(peer), () -> refused(peer)));
     }
 
     /** Opens a connection to a peer for a copy. The caller must close it. */
     public CopyChannel openCopy(Endpoint peer) {
         return new CopyChannel(
-                new PeerConnection(peer, Lane.COPY, template(copyLoops), connectionSettings(), () -> {}));
+                new PeerConnection(peer, Lane.COPY, template(copyLoops), connectionSettings(), () -> {}, () -> {}));
     }
 
     private PeerConnection.SharedSettings connectionSettings() {
@@ -253,13 +254,28 @@ public final class RaftTransport implements AutoCloseable {
         if (link == null || !link.isEstablished()) {
             return;
         }
-        replicators.forEach((group, lane) -> {
+        nodes.forEach((node, lane) -> {
+            ReplicatorGroup group = Objects.requireNonNull(node.replicators());
             try {
                 lane.execute(() -> group.checkReplicator(new PeerId(peer, 0), true));
             } catch (RejectedExecutionException e) {
                 LOG.debug("Replication to {} is not woken now; its timer will retry", peer, e);
             }
         });
+    }
+
+    private void refused(Endpoint peer) {
+        nodes.keySet().forEach(node -> node.node().onRefused(peer));
+    }
+
+    /** Tells the failure detectors that this process runs, and lets the idle timeouts follow them. */
+    private void tick() {
+        int longestMs = 0;
+        for (TransportNodeOptions node : nodes.keySet()) {
+            node.node().detector().tick();
+            longestMs = Math.max(longestMs, node.currentTimeoutMs());
+        }
+        idleTimeouts.setElectionTimeout(longestMs);
     }
 
     /** Returns the threads for tasks that may block on a disk. */
@@ -270,11 +286,6 @@ public final class RaftTransport implements AutoCloseable {
     /** Returns the I/O threads, for non-blocking tasks. They reject tasks once the transport is closed. */
     public Executor eventLoops() {
         return loops;
-    }
-
-    /** Raises the idle timeouts of connections to suit a group with this election timeout. */
-    public void accommodateElectionTimeout(int electionTimeoutMs) {
-        idleTimeouts.accommodateElectionTimeout(electionTimeoutMs);
     }
 
     /** Sets the gate of a group. Without a gate, all requests for the group are admitted. */
@@ -349,12 +360,12 @@ public final class RaftTransport implements AutoCloseable {
         }
     }
 
-    void addReplicators(ReplicatorGroup group) {
-        replicators.put(group, threads.lane(1, MAX_WAITING_CHECKS));
+    void addNode(TransportNodeOptions node) {
+        nodes.put(node, threads.lane(1, MAX_WAITING_CHECKS));
     }
 
-    void removeReplicators(ReplicatorGroup group) {
-        replicators.remove(group);
+    void removeNode(TransportNodeOptions node) {
+        nodes.remove(node);
     }
 
     /** Closes all connections and stops the threads. */

@@ -1,23 +1,59 @@
 package io.ringmq.raft.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft node options that give the node's RPC client access to the process's transport. JRaft creates that client
- * through a static factory.
+ * through a static factory. The timeouts that JRaft reads for each decision follow the node's failure detector.
  */
 public final class TransportNodeOptions extends NodeOptions {
 
     private final RaftTransport transport;
+    private final GroupNode node;
     private final CommitNotifier notices = new CommitNotifier(this::replicators);
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable EntrySource entries;
+    private volatile boolean started;
 
-    public TransportNodeOptions(RaftTransport transport) {
+    public TransportNodeOptions(RaftTransport transport, GroupNode node) {
         this.transport = transport;
+        this.node = node;
+    }
+
+    /**
+     * Returns the silence after which a follower gives its leader up, and grants pre-votes. JRaft also derives the
+     * intervals of its timers and heartbeats from this value, but only when it starts, and the time limit of a transfer.
+     */
+    @Override
+    public int getElectionTimeoutMs() {
+        if (!started || node.getNodeState() == State.STATE_TRANSFERRING) {
+            return configuredTimeoutMs();
+        }
+        return node.isLeaderDead() ? 0 : node.detector().silenceLimitMs(currentTimeoutMs());
+    }
+
+    /** Returns the silence of a majority after which a leader steps down. */
+    @Override
+    public int getLeaderLeaseTimeoutMs() {
+        return node.detector().silenceLimitMs(currentTimeoutMs() * getLeaderLeaseTimeRatio() / 100);
+    }
+
+    /** Returns the shortest election timeout, which does not follow pauses. */
+    public int configuredTimeoutMs() {
+        return super.getElectionTimeoutMs();
+    }
+
+    /** Returns the election timeout that suits the pauses of the recent past. */
+    public int currentTimeoutMs() {
+        return node.detector().timeoutMs(configuredTimeoutMs());
+    }
+
+    GroupNode node() {
+        return node;
     }
 
     RaftTransport transport() {
@@ -42,11 +78,13 @@ public final class TransportNodeOptions extends NodeOptions {
     }
 
     /**
-     * Lets new connections wake the node's replicators. Call this once the node has started, since JRaft sets the
+     * Lets the transport tell the node of new and refused connections. Call this once the node has started, since JRaft sets the
      * replicators up only then.
      */
     public void started() {
-        transport.addReplicators(Objects.requireNonNull(replicators));
+        node.detector().start();
+        started = true;
+        transport.addNode(this);
     }
 
     /**

@@ -57,12 +57,14 @@ public final class LeaderHistory {
     private final LongSupplier nanoClock;
     private final long openedNanos;
     private final long electionTimeoutMs;
+    private volatile LongSupplier currentTimeoutMs;
     private final Deque<Election> elections = new ArrayDeque<>();
     private final Map<Cause, Long> won = new EnumMap<>(Cause.class);
     private @Nullable String leader;
     private boolean leads;
     private long leaderTerm;
     private long transferredTerm = UNKNOWN;
+    private long deadTerm = UNKNOWN;
     private long leaderlessTotalMs;
 
     private long contactTerm;
@@ -77,7 +79,18 @@ public final class LeaderHistory {
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.electionTimeoutMs = electionTimeoutMs;
+        currentTimeoutMs = () -> electionTimeoutMs;
         openedNanos = nanoClock.getAsLong();
+    }
+
+    /** Sets the source of the election timeout, which otherwise stays as configured. */
+    public void followTimeout(LongSupplier timeoutMs) {
+        currentTimeoutMs = timeoutMs;
+    }
+
+    /** Returns the election timeout that this replica uses now. */
+    public long electionTimeoutMs() {
+        return currentTimeoutMs.getAsLong();
     }
 
     private long nowMs() {
@@ -111,6 +124,11 @@ public final class LeaderHistory {
         transferredTerm = term;
     }
 
+    /** Records that the leader of a term is dead, so that a quick election is not taken for a transfer. */
+    public synchronized void leaderDied(long term) {
+        deadTerm = term;
+    }
+
     /** Records that this node has stopped leading. */
     public synchronized void stoppedLeading(long term) {
         if (!recordAlive(term)) {
@@ -140,7 +158,8 @@ public final class LeaderHistory {
             return self ? Cause.START : null;
         }
         boolean tookPart = self || leads;
-        boolean transfer = tookPart ? transferredTerm == leaderTerm : leaderlessMs < electionTimeoutMs;
+        boolean transfer =
+                tookPart ? transferredTerm == leaderTerm : leaderlessMs < electionTimeoutMs && deadTerm != leaderTerm;
         return transfer ? Cause.TRANSFER : Cause.TIMEOUT;
     }
 
@@ -174,7 +193,7 @@ public final class LeaderHistory {
 
     /** Returns whether this follower has had contact with a leader within two election timeouts. */
     public synchronized boolean hasLeaderContact() {
-        return lastContactMs != UNKNOWN && isRecent(nowMs() - lastContactMs);
+        return lastContactMs != UNKNOWN && nowMs() - lastContactMs <= 2 * electionTimeoutMs();
     }
 
     /**

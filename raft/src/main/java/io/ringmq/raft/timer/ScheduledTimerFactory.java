@@ -67,7 +67,7 @@ public final class ScheduledTimerFactory implements RaftTimerFactory {
 
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
-        return timer;
+        return ElectionTimer.ofStartingNode(timer);
     }
 
     @Override
@@ -100,11 +100,11 @@ public final class ScheduledTimerFactory implements RaftTimerFactory {
         return scheduler;
     }
 
-    private final class SharedTimer implements Timer {
+    final class SharedTimer implements Timer {
 
         @Override
-        public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
-            Scheduled timeout = new Scheduled(this, task);
+        public Scheduled newTimeout(TimerTask task, long delay, TimeUnit unit) {
+            Scheduled timeout = new Scheduled(task);
             timeout.future = after(delay, unit, timeout);
             return timeout;
         }
@@ -116,15 +116,13 @@ public final class ScheduledTimerFactory implements RaftTimerFactory {
         }
     }
 
-    private static final class Scheduled implements Timeout, Runnable {
+    final class Scheduled implements Timeout, Runnable {
 
-        private final Timer timer;
         private final TimerTask task;
         private volatile @Nullable ScheduledFuture<?> future;
         private volatile boolean started;
 
-        Scheduled(Timer timer, TimerTask task) {
-            this.timer = timer;
+        Scheduled(TimerTask task) {
             this.task = task;
         }
 
@@ -160,9 +158,17 @@ public final class ScheduledTimerFactory implements RaftTimerFactory {
             return scheduled != null && scheduled.isCancelled();
         }
 
+        /** Brings the task forward, unless it is cancelled or is due sooner anyway. */
+        synchronized void expireWithin(long delayMs) {
+            ScheduledFuture<?> scheduled = future;
+            if (scheduled != null && scheduled.getDelay(TimeUnit.MILLISECONDS) > delayMs && cancel()) {
+                future = after(delayMs, TimeUnit.MILLISECONDS, this);
+            }
+        }
+
         /** Returns false if the task has run or is running, like JRaft's own timers. */
         @Override
-        public boolean cancel() {
+        public synchronized boolean cancel() {
             ScheduledFuture<?> scheduled = future;
             return !started && scheduled != null && scheduled.cancel(false) && !started;
         }

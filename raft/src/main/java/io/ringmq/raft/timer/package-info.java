@@ -1,4 +1,4 @@
-/** JRaft's timers. */
+/** JRaft's timers, and the failure detector that decides when they start an election. */
 @NullMarked
 package io.ringmq.raft.timer;
 

@@ -19,11 +19,10 @@ class IdleTimeoutsTest {
 
     @Test
     void aPauseThatElectionsAllowDoesNotBreakConnections() {
-        idleTimeouts.accommodateElectionTimeout(500);
+        idleTimeouts.setElectionTimeout(500);
         assertFalse(isTooLong(Lane.CONTROL, 1_000));
         assertTrue(isTooLong(Lane.CONTROL, 1_001));
-        idleTimeouts.accommodateElectionTimeout(10_000);
-        idleTimeouts.accommodateElectionTimeout(200);
+        idleTimeouts.setElectionTimeout(10_000);
         assertFalse(isTooLong(Lane.CONTROL, 20_000));
         assertTrue(isTooLong(Lane.CONTROL, 20_001));
         assertFalse(isTooLong(Lane.DATA, 20_000));

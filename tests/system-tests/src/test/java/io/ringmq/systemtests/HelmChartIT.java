@@ -280,6 +280,16 @@ class HelmChartIT {
         return objects;
     }
 
+    @Test
+    void anElectionTimeoutThatTheUserSetsStaysFixed() throws IOException {
+        assertSettings(render("replicas=3"), "electionTimeoutMs=1000", "maxElectionTimeoutMs=5000");
+        assertEquals(
+                List.of("electionTimeoutMs=3000"),
+                settings(render("settings.electionTimeoutMs=3000")).stream()
+                        .filter(setting -> setting.contains("lectionTimeoutMs"))
+                        .toList());
+    }
+
     private static List<String> settings(Map<String, JsonNode> objects) {
         List<String> settings = new ArrayList<>();
         for (JsonNode argument : at(objects, "StatefulSet/mq-ringmq", "/spec/template/spec/containers/0/args")) {

@@ -236,9 +236,16 @@ final class Keys {
             "ms",
             100,
             60_000,
-            "A follower starts an election after this long without contact with the leader. Keep it above five times"
-                    + " the longest pause (garbage collection, disk) plus the round trip time. Use 1000 on shared cloud"
-                    + " disks.");
+            "A follower starts an election after this long without contact with the leader. A leader whose port is"
+                    + " closed is replaced at once. The default rises to twice the longest recent pause of a node. A value"
+                    + " that you set stays fixed, unless you also set maxElectionTimeoutMs.");
+    static final SettingKey<Integer> MAX_ELECTION_TIMEOUT_MS = SettingKey.time(
+            "maxElectionTimeoutMs",
+            5_000,
+            "ms",
+            100,
+            60_000,
+            "The limit up to which the election timeout rises after pauses. A value below electionTimeoutMs has no effect.");
     static final SettingKey<Integer> ELECTION_JITTER_MS = SettingKey.time(
             "electionJitterMs",
             150,
@@ -442,6 +449,7 @@ final class Keys {
             new KeyGroup(
                     "Elections and replication",
                     ELECTION_TIMEOUT_MS,
+                    MAX_ELECTION_TIMEOUT_MS,
                     ELECTION_JITTER_MS,
                     HEARTBEATS_PER_TIMEOUT,
                     MAX_BATCH_BYTES,

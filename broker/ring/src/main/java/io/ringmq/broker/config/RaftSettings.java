@@ -6,6 +6,7 @@ import io.ringmq.server.settings.Settings;
  * The settings for elections, batching and compression.
  *
  * @param electionTimeoutMs the time without contact with the leader after which a follower starts an election
+ * @param maxElectionTimeoutMs the limit up to which that time rises after pauses
  * @param electionJitterMs the random extra delay before an election
  * @param heartbeatsPerElectionTimeout heartbeats within one election timeout
  * @param maxBatchBytes the maximum size of one batch of requests
@@ -14,6 +15,7 @@ import io.ringmq.server.settings.Settings;
  */
 public record RaftSettings(
         int electionTimeoutMs,
+        int maxElectionTimeoutMs,
         int electionJitterMs,
         int heartbeatsPerElectionTimeout,
         int maxBatchBytes,
@@ -21,8 +23,11 @@ public record RaftSettings(
         boolean compressBetweenZones) {
 
     static RaftSettings of(Settings values) {
+        int timeoutMs = values.get(Keys.ELECTION_TIMEOUT_MS);
+        boolean fixed = values.isGiven(Keys.ELECTION_TIMEOUT_MS) && !values.isGiven(Keys.MAX_ELECTION_TIMEOUT_MS);
         return new RaftSettings(
-                values.get(Keys.ELECTION_TIMEOUT_MS),
+                timeoutMs,
+                fixed ? timeoutMs : Math.max(timeoutMs, values.get(Keys.MAX_ELECTION_TIMEOUT_MS)),
                 values.get(Keys.ELECTION_JITTER_MS),
                 values.get(Keys.HEARTBEATS_PER_TIMEOUT),
                 Math.toIntExact(values.get(Keys.MAX_BATCH_BYTES)),

@@ -90,6 +90,10 @@ final class ReplicaMetrics {
                 "ringmq_raft_leaderless_seconds_total",
                 "Time without a leader before the elections that this replica won.",
                 leaders.leaderlessMs() / 1e3);
+        samples.gauge(
+                "ringmq_raft_election_timeout_seconds",
+                "The election timeout, which rises after pauses.",
+                leaders.electionTimeoutMs() / 1e3);
     }
 
     private static void progress(Samples samples, RaftStatus.Progress progress) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerConfigTest {
     @Test
@@ -54,6 +57,18 @@ class BrokerConfigTest {
         assertTrue(message.contains("dataDir is missing"), message);
         assertTrue(message.contains("segmentBytes 1TiB is outside 8MiB to 2GiB"), message);
         assertTrue(message.contains("electionTimeoutMs 5 is outside 100 to 60000"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({",,500,5000", "500,,500,500", "1000,4000,1000,4000", ",2000,500,2000", "3000,1000,3000,3000"})
+    void anElectionTimeoutThatIsSetRisesOnlyIfItsLimitIsSetToo(
+            @Nullable String timeout, @Nullable String limit, int shortestMs, int longestMs) {
+        Map<String, String> texts = minimal();
+        texts.compute("electionTimeoutMs", (key, none) -> timeout);
+        texts.compute("maxElectionTimeoutMs", (key, none) -> limit);
+        RaftSettings raft = BrokerConfig.of("test", texts).raft();
+        assertEquals(shortestMs, raft.electionTimeoutMs());
+        assertEquals(longestMs, raft.maxElectionTimeoutMs());
     }
 
     @Test
@@ -113,7 +128,7 @@ class BrokerConfigTest {
 
     @Test
     void hasFewKeysAndDocumentsThemAll() throws IOException {
-        assertTrue(Keys.ALL.size() <= 81, () -> Keys.ALL.size() + " keys");
+        assertTrue(Keys.ALL.size() <= 82, () -> Keys.ALL.size() + " keys");
         GeneratedSection.check("docs/reference/configuration.md", "keys", BrokerConfig.describe());
     }
 

@@ -1,0 +1,197 @@
+package io.ringmq.raft.timer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a dead leader from a slow one, for one replica (ADR 0053). A leader whose port refuses connections is dead. For
+ * a silent peer, the election timeout follows the pauses that this replica has seen end. Only the time of an election
+ * depends on this class, never its safety. Thread-safe.
+ */
+public final class FailureDetector {
+    /** The interval at which {@link #tick} must be called. */
+    public static final int TICK_MS = 100;
+
+    /** A longer time between two ticks is a pause of this process. */
+    private static final int LATE_TICK_MS = TICK_MS * 3 / 2;
+    /** The election timeout as a multiple of the longest recent pause. */
+    private static final int MARGIN = 2;
+    /** The time after which a pause counts half. */
+    private static final double HALF_LIFE_MS = 120_000;
+    /** The time in which the other followers also find the leader's port closed. */
+    private static final int FIRST_TURN_MS = 15;
+    /** The time between the followers' turns to stand for election. A round of pre-votes fits into it. */
+    private static final int TURN_MS = 60;
+    /** The number of turns of each follower. JRaft's own interval applies afterwards. */
+    private static final int ROUNDS = 4;
+
+    private static final long NO_TERM = -1;
+
+    private record Contact(long term, long atMs) {}
+
+    /** A pause of this process, with its start on the clock that stands still during such pauses. */
+    private record Pause(long runningMs, long lengthMs) {}
+
+    private final String self;
+    private final List<String> turns;
+    private final int maxTimeoutMs;
+    private final boolean fixed;
+    private final LongSupplier nanoClock;
+    private final Map<String, Contact> contacts = new HashMap<>();
+    private final Deque<Pause> ownPauses = new ArrayDeque<>();
+    private boolean started;
+    private long lastTickMs;
+    private long runningMs;
+    private double longestPauseMs;
+    private @Nullable String leader;
+    private long leaderTerm = NO_TERM;
+    private long deadTerm = NO_TERM;
+    private long deadSinceMs;
+
+    /**
+     * Creates a detector.
+     *
+     * @param members the configured members, including this node
+     * @param maxTimeoutMs the limit of the election timeout; a longer silence is an outage rather than a pause
+     */
+    public FailureDetector(
+            String group,
+            String self,
+            List<String> members,
+            int minTimeoutMs,
+            int maxTimeoutMs,
+            LongSupplier nanoClock) {
+        this.self = self;
+        this.maxTimeoutMs = maxTimeoutMs;
+        fixed = minTimeoutMs == maxTimeoutMs;
+        this.nanoClock = nanoClock;
+        turns = new ArrayList<>(members);
+        Collections.sort(turns);
+        // The groups of a dead node then go to different successors.
+        Collections.rotate(turns, group.hashCode());
+    }
+
+    /** Begins to expect ticks. The time that the node has needed to start is no pause. */
+    public synchronized void start() {
+        started = true;
+        lastTickMs = nowMs();
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong());
+    }
+
+    /** Records that this process is running, and lets older pauses fade. */
+    public synchronized void tick() {
+        if (!started) {
+            return;
+        }
+        long now = nowMs();
+        long elapsedMs = now - lastTickMs;
+        long pausedMs = elapsedMs > LATE_TICK_MS ? elapsedMs - TICK_MS : 0;
+        lastTickMs = now;
+        runningMs += elapsedMs - pausedMs;
+        longestPauseMs *= Math.pow(0.5, elapsedMs / HALF_LIFE_MS);
+        if (pausedMs > 0) {
+            ownPauses.add(new Pause(runningMs, pausedMs));
+            learn(elapsedMs);
+        }
+        ownPauses.removeIf(pause -> runningMs - pause.runningMs() > maxTimeoutMs);
+        contacts.values().removeIf(contact -> now - contact.atMs() > maxTimeoutMs);
+    }
+
+    private void learn(long pauseMs) {
+        if (!fixed && pauseMs <= maxTimeoutMs) {
+            longestPauseMs = Math.max(longestPauseMs, (double) Math.min(pauseMs, maxTimeoutMs / MARGIN));
+        }
+    }
+
+    /** Records a request from the leader of a term. */
+    public synchronized void onRequest(String from, long term) {
+        onContact(from, term, false);
+        if (term >= leaderTerm) {
+            leader = from;
+            leaderTerm = term;
+            deadTerm = NO_TERM;
+        }
+    }
+
+    /** Records a response to a heartbeat that this node has sent as the leader of a term. */
+    public synchronized void onResponse(String from, long term) {
+        // If the previous leader responds, the election was needless, and the silence that caused it was a pause.
+        onContact(from, term, from.equals(leader));
+    }
+
+    private void onContact(String from, long term, boolean wasExpected) {
+        long now = nowMs();
+        Contact previous = contacts.put(from, new Contact(term, now));
+        // Followers do not talk to each other, so a silence across terms is no pause as a rule.
+        if (previous != null && (previous.term() == term || (wasExpected && previous.term() == leaderTerm))) {
+            learn(now - previous.atMs());
+        }
+    }
+
+    /**
+     * Records that a peer's port has refused a connection. The silence of that peer is then no pause.
+     *
+     * @return whether that is the first sign that the last known leader is dead
+     */
+    public synchronized boolean onRefused(String peer) {
+        contacts.remove(peer);
+        if (!peer.equals(leader) || deadTerm == leaderTerm) {
+            return false;
+        }
+        deadTerm = leaderTerm;
+        deadSinceMs = nowMs();
+        return true;
+    }
+
+    /** Returns whether the leader of a term is known to be dead. */
+    public synchronized boolean isLeaderDead(long term) {
+        return deadTerm == term;
+    }
+
+    /** Returns the election timeout, which is never below the configured one. */
+    public synchronized int timeoutMs(int configuredMs) {
+        return Math.max(configuredMs, (int) (MARGIN * longestPauseMs));
+    }
+
+    /** Returns the silence after which a peer counts as lost: a timeout, and the time for which this process stood still within it. */
+    public synchronized int silenceLimitMs(int timeoutMs) {
+        // After a pause, JRaft's timers may run before the tick does.
+        tick();
+        long limitMs = timeoutMs;
+        for (Pause pause : ownPauses) {
+            limitMs += runningMs - pause.runningMs() < timeoutMs ? pause.lengthMs() : 0;
+        }
+        return (int) Math.min(Integer.MAX_VALUE, limitMs);
+    }
+
+    /**
+     * Returns the delay of the election timer in a term. After the leader's death the followers take turns, so that they
+     * do not split the vote, and so that one with a shorter log does not keep the others waiting.
+     */
+    synchronized long electionDelayMs(long term, long usualMs) {
+        if (!isLeaderDead(term)) {
+            return usualMs;
+        }
+        List<String> followers =
+                turns.stream().filter(member -> !member.equals(leader)).toList();
+        long sinceMs = nowMs() - deadSinceMs;
+        for (int round = 0; round < ROUNDS; round++) {
+            long turnMs = FIRST_TURN_MS + (long) TURN_MS * (round * followers.size() + followers.indexOf(self));
+            if (turnMs > sinceMs) {
+                return Math.min(usualMs, turnMs - sinceMs);
+            }
+        }
+        return usualMs;
+    }
+}
