@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = "Show, verify and restore the backups in a bucket or directory.",
         footer = {"", "The manual is docs/how-to/backup.md."})
 final class BackupCommand {
-    private static final String NO_POINT = "There is no restore point.";
+    private static final String NO_POINT = "There is no complete restore point.";
 
     private final Session session;
 

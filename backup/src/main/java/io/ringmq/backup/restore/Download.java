@@ -59,8 +59,9 @@ public final class Download {
             }
             return plan;
         }
-        throw new BackupException("no snapshot in " + reader.points().backup().directory()
-                + " before this restore point is intact; 'ringmq backup verify' shows the points that are");
+        throw new BackupException(
+                "no snapshot in " + reader.points().backup().directory()
+                        + " before this restore point is intact; 'ringmq backup verify' shows whether another point can be restored");
     }
 
     private void copyState(SnapshotObject snapshot, InstallDirectory directory) throws IOException {
