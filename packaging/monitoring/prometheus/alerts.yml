@@ -97,11 +97,11 @@ groups:
           description: Run ringmq admin verify, and replace the disk if it happens again. A restart clears this alert.
 
       - alert: RingMQBackupFailing
-        expr: ringmq_backup_failing > 0
+        expr: ringmq_backup_failing > 0 or ringmq_archive_failing > 0 or ringmq_archive_damaged > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The backup of {{ $labels.node_id }} fails on {{ $labels.member }}."
+          summary: "The backup or the archive of {{ $labels.node_id }} fails on {{ $labels.member }}."
           description: ringmq admin status gives the cause. The disks fill with the log that waits for its upload.
 
       - alert: RingMQBackupBehind

@@ -114,6 +114,7 @@ export type TopicRow = {
   groups: number | null;
   lag: number | null;
   bytes: number | null;
+  archivedBytes: number | null;
 };
 export type GroupRow = {
   name: string;

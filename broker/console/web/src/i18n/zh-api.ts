@@ -33,6 +33,7 @@ export const zhByCode: Record<string, string> = {
   "replica-behind": "节点 {node} 在 {ring} 中落后 {entries} 个条目。",
   "in-maintenance": "节点 {node} 正在维护。",
   "settings-differ": "节点 {node} 报告一项必须在所有节点上一致的配置：{detail}",
+  "archive-fails": "{ring} 的归档在 {node} 上失败：{detail}",
   "backup-fails": "{ring} 的备份在 {node} 上失败：{detail}",
   "level-can-rise": "{ring} 的所有节点均支持特性级别 {level}。请运行 ringmq admin finalize 完成升级。",
   "disk-filling": "{node} 的磁盘已使用 {percent}%。",

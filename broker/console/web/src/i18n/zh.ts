@@ -127,6 +127,11 @@ export const zh = {
   "End offset": "最大位点",
   "Entries behind": "落后条目",
   "Estimated size": "估算大小",
+  Archived: "已归档",
+  Retention: "保留时长",
+  "Retention, such as 30d": "保留时长，例如 30d",
+  "That of the ring": "与所在复制环相同",
+  "Messages that are older than the new retention are removed at once.": "早于新保留时长的消息会被立即删除。",
   "Every ring deletes the group with its offsets and its waiting retries. This cannot be undone.":
     "所有复制环都将删除此消费组及其消费位点和待重试的消息。此操作无法撤销。",
   "Every ring deletes the topic with its messages, its timed messages and the offsets of all groups. This cannot be undone.":

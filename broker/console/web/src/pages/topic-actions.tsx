@@ -14,6 +14,10 @@ import { SendMessage } from "./send";
 const QUEUES = { type: "number", min: 1, max: 65_536, required: true } as const;
 const RING = "ring ";
 
+const Retention = ({ period }: { period?: string }) => (
+  <Input label="Retention, such as 30d" name="retention" defaultValue={period} placeholder={t("That of the ring")} />
+);
+
 export const CreateTopic = () => (
   <Create label="Create a topic">
     <NewTopic />
@@ -31,6 +35,7 @@ function NewTopic() {
         name: values.name?.trim(),
         queues: values.queues,
         deduplication: values.deduplication ? true : undefined,
+        retention: values.retention?.trim() || undefined,
         rings: rings.length > 1 ? rings.filter((ring) => values[RING + ring]) : undefined,
       })}
       leadsTo={({ name = "" }) => href(["topics", name.trim()])}
@@ -38,6 +43,7 @@ function NewTopic() {
       <div class="fields">
         <Input label="Name" name="name" required wide />
         <Input label="Queues in each ring" name="queues" defaultValue={8} {...QUEUES} />
+        <Retention />
       </div>
       <small>
         {t(
@@ -83,7 +89,12 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
     readable: Boolean(values.readable),
     deduplication: Boolean(values.deduplication),
   });
+  function retention(values: Values) {
+    const period = values.retention?.trim() ?? "";
+    return period === (config.attributes.retention ?? "") ? undefined : period || "default";
+  }
   function warning(values: Values) {
+    if (retention(values)) return t("Messages that are older than the new retention are removed at once.");
     if (!values.readQueues || !values.writeQueues) return false;
     const { readQueues, writeQueues } = typed(values);
     const sent = changes(values, { readQueues, writeQueues });
@@ -103,12 +114,13 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
       action="change-topic"
       label="Save"
       done={t("The topic was changed.")}
-      request={(values) => ({ name, ...changes(values, typed(values)) })}
+      request={(values) => ({ name, retention: retention(values), ...changes(values, typed(values)) })}
       warning={warning}
     >
       <div class="fields">
         <Input label="Queues for writing" name="writeQueues" defaultValue={config.writeQueues} {...QUEUES} />
         <Input label="Queues for reading" name="readQueues" defaultValue={config.readQueues} {...QUEUES} />
+        <Retention period={config.attributes.retention} />
       </div>
       <Check name="writable" label={t("Producers may send")} checked={config.writable} />
       <Check name="readable" label={t("Consumers may receive")} checked={config.readable} />
@@ -148,7 +160,7 @@ function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
 
 const otherAttributes = ({ attributes }: TopicConfig) =>
   Object.entries(attributes)
-    .filter(([name]) => name !== "deduplication")
+    .filter(([name]) => name !== "deduplication" && name !== "retention")
     .map(([name, value]) => `${name}=${value}`)
     .join(", ");
 
@@ -162,6 +174,7 @@ export const TopicSettings = ({ name }: { name: string }) => (
       column("Producers may send", (config) => yesNo(config.writable)),
       column("Consumers may receive", (config) => yesNo(config.readable)),
       column("Deduplication", (config) => yesNo(config.deduplication)),
+      column("Retention", (config) => config.attributes.retention ?? t("That of the ring")),
       column("Attributes", (config) => otherAttributes(config) || "–"),
     ]}
   />

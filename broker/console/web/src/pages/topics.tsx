@@ -62,6 +62,7 @@ export function TopicPage({ name }: { name: string }) {
               items={[
                 [t("Messages"), count(topic.messages)],
                 [t("Estimated size"), bytes(topic.bytes)],
+                [t("Archived"), bytes(topic.archivedBytes)],
                 [t("Messages in"), rate(topic.inPerSecond)],
                 [t("Queues"), count(topic.queues)],
                 [t("Lag"), count(topic.lag)],

@@ -18,6 +18,7 @@ import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.TopicBodies;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.TopicRetention;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -35,9 +36,14 @@ import java.util.concurrent.atomic.LongAdder;
 final class TopicCopy {
     private static final String RESTORING = "restoring.from";
 
-    /** The attributes of a move between rings, which do not apply to the copy. */
-    private static final Set<String> NOT_COPIED =
-            Set.of(TopicBodies.TopicConfig.LATE_SENDS, TopicBodies.TopicConfig.PAUSED_SENDS, RESTORING);
+    /** The attributes that do not apply to the copy: those of a move between rings, and those that would change its retention. */
+    private static final Set<String> NOT_COPIED = Set.of(
+            TopicBodies.TopicConfig.LATE_SENDS,
+            TopicBodies.TopicConfig.PAUSED_SENDS,
+            RESTORING,
+            TopicRetention.RESERVE_TIME,
+            TopicRetention.RETENTION_MS,
+            TopicRetention.SKIP);
 
     private final Session session;
     private final ClusterAccess cluster;

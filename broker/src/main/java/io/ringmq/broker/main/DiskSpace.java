@@ -109,7 +109,7 @@ final class DiskSpace implements WriteGate {
 
     private String remedy(String usual) {
         return waitsForBackup.getAsBoolean()
-                ? "old log is kept until it is in the backup; mend the backup (ringmq admin status tells why it"
+                ? "old log is kept until it is in the backup and the archive; mend the backup or the archive (ringmq admin status tells why it"
                         + " fails), or set backupWhenDiskFull=gap"
                 : usual;
     }

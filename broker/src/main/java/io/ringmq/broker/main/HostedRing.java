@@ -46,7 +46,7 @@ final class HostedRing implements AutoCloseable {
                 ring::trimIndex,
                 this::takeSnapshot,
                 ring.view()::changedSettings,
-                ring.backup()::hold);
+                ring::uploadHold);
     }
 
     private void takeSnapshot() {

@@ -7,25 +7,31 @@ import io.ringmq.backup.upload.BackupOptions;
 import io.ringmq.backup.upload.FinalUploads;
 import io.ringmq.broker.config.BackupSettings;
 import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.broker.runtime.ArchiveTarget;
 import io.ringmq.broker.runtime.BackupTarget;
 import io.ringmq.server.admin.AdminKey;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The object store that the rings of a node share for their backups, if {@code backupUrl} is set. */
+/** The object stores that the rings of a node share for their backups and archives, if the settings name any. */
 final class NodeBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
 
     /** One thread for the log, and one for snapshots and sweeps. */
     private static final int THREADS_PER_RING = 2;
 
+    private static final int ARCHIVE_READERS_PER_RING = 8;
+
     final FinalUploads finalUploads = new FinalUploads(System::nanoTime);
 
     private final BackupSettings settings;
+    private final @Nullable ObjectStore archive;
     private final @Nullable ObjectStore store;
     private final Map<String, String> restoredSettings;
 
@@ -37,17 +43,45 @@ final class NodeBackup implements AutoCloseable {
     NodeBackup(BrokerConfig config, @Nullable AdminKey key) throws IOException {
         settings = config.storage().backup();
         restoredSettings = NodeIntroduction.sharedSettings(config, key);
-        StoreUrl url = settings.url().orElse(null);
+        store = open("backupUrl", "backups go", settings.url().orElse(null));
+        archive = settings.archiveUrl().isEmpty()
+                ? store
+                : open("archiveUrl", "the archive goes", settings.archiveUrl().get());
+    }
+
+    private static @Nullable ObjectStore open(String key, String subject, @Nullable StoreUrl url) throws IOException {
+        if (url == null) {
+            return null;
+        }
         try {
-            store = url == null ? null : ObjectStores.open(url, System.getenv());
+            ObjectStore opened = ObjectStores.open(url, System.getenv());
+            LOG.info(
+                    "{} to {}{}",
+                    subject,
+                    url,
+                    url instanceof StoreUrl.Bucket bucket
+                            ? ", with credentials from the source '" + bucket.credentials() + "'"
+                            : "");
+            return opened;
         } catch (IOException e) {
-            throw new IOException("backupUrl: " + e.getMessage(), e);
+            throw new IOException(key + ": " + e.getMessage(), e);
         }
-        if (url instanceof StoreUrl.Bucket bucket) {
-            LOG.info("backups go to {}, with credentials from the source '{}'", url, bucket.credentials());
-        } else if (url != null) {
-            LOG.info("backups go to {}", url);
+    }
+
+    /** Returns the archive of a ring, whose threads end with these resources, or null if there is no store. */
+    @Nullable
+    ArchiveTarget archive(String ring, Closer resources) {
+        if (archive == null) {
+            return null;
         }
+        ArchiveTarget.Threads threads = new ArchiveTarget.Threads(
+                resources.add(new DutyPool(ring + "-archive", 1)),
+                resources.add(new DutyPool(ring + "-cold", ARCHIVE_READERS_PER_RING)));
+        return new ArchiveTarget(
+                archive,
+                threads,
+                store == null ? 0 : TimeUnit.HOURS.toMillis(settings.windowHours()),
+                settings.allowsGaps());
     }
 
     /** Returns the target of a ring, whose threads end with these resources, or null if there is no backup. */
@@ -64,8 +98,6 @@ final class NodeBackup implements AutoCloseable {
 
     @Override
     public void close() {
-        if (store != null) {
-            store.close();
-        }
+        Stream.of(store, archive).filter(Objects::nonNull).distinct().forEach(ObjectStore::close);
     }
 }

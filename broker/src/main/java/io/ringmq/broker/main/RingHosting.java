@@ -12,7 +12,6 @@ import io.ringmq.broker.metrics.RequestMetrics;
 import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.ServedRing;
-import io.ringmq.broker.runtime.BackupTarget;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.LogApplier;
@@ -44,7 +43,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Opens the rings of a node. */
 final class RingHosting {
@@ -93,7 +91,7 @@ final class RingHosting {
             Path raftFiles = data.raft(endpoint.groupName());
             Ring ring = storage.open(
                     RingSettingsFactory.config(config, endpoint),
-                    runtime(executor, workers, services.backup().target(endpoint.name(), resources)),
+                    runtime(endpoint, executor, workers, resources),
                     services.admin(),
                     guard(endpoint),
                     RestoredData.markOf(data.ring(endpoint.groupName())),
@@ -238,7 +236,8 @@ final class RingHosting {
                 .withFlushMode(config.storage().flush());
     }
 
-    private RingRuntime runtime(DutyPool executor, Workers workers, @Nullable BackupTarget backup) throws IOException {
+    private RingRuntime runtime(RingEndpoint endpoint, DutyPool executor, Workers workers, Closer resources)
+            throws IOException {
         Clock clock = Clock.systemUTC();
         Random random = new Random();
         InetAddress address = InetAddress.getByName(config.network().advertisedAddress());
@@ -255,7 +254,8 @@ final class RingHosting {
                 NodeIntroduction.capacity(config, services.space()),
                 Nameservers.over(config.node().nameservers(), services.remoting()),
                 Peers.over(services.remoting()),
-                backup);
+                services.backup().target(endpoint.name(), resources),
+                services.backup().archive(endpoint.name(), resources));
     }
 
     private ServerOptions serverOptions(RingEndpoint endpoint) {

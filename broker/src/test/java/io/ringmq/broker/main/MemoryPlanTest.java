@@ -218,8 +218,13 @@ class MemoryPlanTest {
                     QUOTAS,
                     CONSUMERS,
                     PRODUCERS -> "[budget](#budgets)";
-            case REMEMBERED_SENDS, IDEMPOTENT_PRODUCERS, DEPARTED_MEMBERS, KEY_CACHE, CHANGE_CACHE, GRPC_ROUTES ->
-                "eviction";
+            case ARCHIVE,
+                    REMEMBERED_SENDS,
+                    IDEMPOTENT_PRODUCERS,
+                    DEPARTED_MEMBERS,
+                    KEY_CACHE,
+                    CHANGE_CACHE,
+                    GRPC_ROUTES -> "eviction";
             case REPLICATION -> "`SYSTEM_BUSY` (2)";
             case STATISTICS -> "only totals count";
             case LARGE_RESPONSES -> "`INVALID_PARAMETER` (29), also above 16 MiB";

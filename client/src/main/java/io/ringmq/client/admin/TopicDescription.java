@@ -12,8 +12,39 @@ import org.jspecify.annotations.Nullable;
  * @param summary the topic's statistics
  * @param settings the settings by ring name, sorted
  * @param queues the queues, sorted by ring and queue id
+ * @param size the space that the topic takes
  */
-public record TopicDescription(TopicSummary summary, Map<String, TopicSettings> settings, List<QueueRange> queues) {
+public record TopicDescription(
+        TopicSummary summary, Map<String, TopicSettings> settings, List<QueueRange> queues, Size size) {
+
+    /** Creates a description whose size is unknown. */
+    public TopicDescription(TopicSummary summary, Map<String, TopicSettings> settings, List<QueueRange> queues) {
+        this(summary, settings, queues, new Size(null, null));
+    }
+
+    /**
+     * The space that a topic takes. A value is null if a ring has not reported it.
+     *
+     * @param localBytes an estimate of its messages' size on one replica of each ring
+     * @param archivedBytes the compressed size of its archive, which may have some of the same messages
+     */
+    public record Size(@Nullable Long localBytes, @Nullable Long archivedBytes) {
+        static Size of(ReportBody row) {
+            return new Size(number(row, "bytes"), number(row, "archivedBytes"));
+        }
+
+        private static @Nullable Long number(ReportBody row, String name) {
+            return row.has(name) ? Long.valueOf(row.number(name)) : null;
+        }
+
+        Size plus(Size other) {
+            return new Size(sum(localBytes, other.localBytes), sum(archivedBytes, other.archivedBytes));
+        }
+
+        private static @Nullable Long sum(@Nullable Long a, @Nullable Long b) {
+            return a == null || b == null ? null : Long.valueOf(a + b);
+        }
+    }
     /**
      * The range of messages that a queue holds.
      *

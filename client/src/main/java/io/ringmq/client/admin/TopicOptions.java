@@ -2,8 +2,11 @@ package io.ringmq.client.admin;
 
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.TopicRetention;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -70,6 +73,22 @@ public final class TopicOptions {
     }
 
     /**
+     * Returns a copy that sets how long the topic keeps its messages, rounded up to seconds. Older messages are removed
+     * at once and for good. A period above the ring's {@code fileReservedTime} needs an object store on the brokers.
+     *
+     * @throws IllegalArgumentException if the period is not positive, or longer than 36,500 days
+     */
+    public TopicOptions withRetention(Duration period) {
+        String text = TopicRetention.format(TimeUnit.MILLISECONDS.convert(period));
+        return withAttributes(attributes -> TopicRetention.with(attributes, text));
+    }
+
+    /** Returns a copy that gives the topic the retention of its ring. */
+    public TopicOptions withDefaultRetention() {
+        return withAttributes(attributes -> TopicRetention.with(attributes, null));
+    }
+
+    /**
      * Returns a copy that sets an attribute, such as {@code deduplication=true}.
      *
      * @throws IllegalArgumentException if the name is empty or contains {@code =}, or if the name or the value contains
@@ -92,12 +111,20 @@ public final class TopicOptions {
             throw new IllegalArgumentException(
                     "'" + name + "' is not a valid attribute name: it is empty or contains ',' or '='");
         }
-        return and(current -> {
-            Map<String, String> attributes = new TreeMap<>(current.attributes());
+        return withAttributes(current -> {
+            Map<String, String> attributes = new TreeMap<>(current);
             edit.accept(attributes);
-            return new TopicSettings(
-                    current.readQueues(), current.writeQueues(), current.readable(), current.writable(), attributes);
+            return attributes;
         });
+    }
+
+    private TopicOptions withAttributes(UnaryOperator<Map<String, String>> edit) {
+        return and(current -> new TopicSettings(
+                current.readQueues(),
+                current.writeQueues(),
+                current.readable(),
+                current.writable(),
+                edit.apply(current.attributes())));
     }
 
     private TopicOptions and(UnaryOperator<TopicSettings> next) {

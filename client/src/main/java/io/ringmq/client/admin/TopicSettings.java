@@ -2,8 +2,11 @@ package io.ringmq.client.admin;
 
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.TopicRetention;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -35,6 +38,12 @@ public record TopicSettings(
                 .filter(type -> type.name().equals(attributes.get(TopicType.ATTRIBUTE)))
                 .findFirst()
                 .orElse(TopicType.UNSPECIFIED);
+    }
+
+    /** Returns how long the topic keeps its messages, or empty if it has the retention of its ring. */
+    public Optional<Duration> retention() {
+        long ms = TopicRetention.parse(attributes.get(TopicRetention.ATTRIBUTE));
+        return ms == TopicRetention.NONE ? Optional.empty() : Optional.of(Duration.ofMillis(ms));
     }
 
     /** Returns a human-readable summary, such as {@code 8 queues, read and write, deduplication=true}. */

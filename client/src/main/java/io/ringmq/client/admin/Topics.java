@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -63,7 +64,11 @@ public final class Topics {
                         .reduce(TopicSummary::plus)
                         .orElseThrow(),
                 Collections.unmodifiableMap(settings),
-                parts.stream().flatMap(part -> part.queues().stream()).toList());
+                parts.stream().flatMap(part -> part.queues().stream()).toList(),
+                parts.stream()
+                        .map(TopicDescription::size)
+                        .reduce(TopicDescription.Size::plus)
+                        .orElseThrow());
     }
 
     private static Optional<TopicDescription> describe(RingAdminClient ring, String topic) {
@@ -74,7 +79,8 @@ public final class Topics {
                                 Map.of(ring.name(), TopicSettings.of(config)),
                                 RingReports.items(pages, "queues")
                                         .map(TopicDescription.QueueRange::of)
-                                        .toList())));
+                                        .toList(),
+                                TopicDescription.Size.of(pages.get(0).object("row")))));
     }
 
     /** Creates a topic with the default settings, as {@link #create(String, TopicOptions)} does. */
@@ -114,7 +120,7 @@ public final class Topics {
                 EpochFields.withLastVersion(creation.get(), isNewTable ? TableAdmin.lastVersion(cluster, topic) : 0);
         return cluster.then(before, (ring, config) -> {
                     if (config.isEmpty()) {
-                        ring.change(request);
+                        put(ring, request, existing.isEmpty() && setsRetention(TopicRules.defaults(topic), options));
                     }
                     return config.isEmpty();
                 })
@@ -178,12 +184,26 @@ public final class Topics {
         before.values().values().forEach(config -> TopicRules.change(config, options::apply));
         Map<String, TopicSettings> after = new TreeMap<>();
         cluster.then(before, (ring, config) -> {
-                    ring.change(TopicRules.change(config, options::apply));
+                    put(ring, TopicRules.change(config, options::apply), setsRetention(config, options));
                     return options.applyTo(TopicSettings.of(config));
                 })
                 .changed()
                 .forEach((ring, settings) -> after.put(ring.name(), settings));
         return Collections.unmodifiableMap(after);
+    }
+
+    private static boolean setsRetention(TopicConfig current, TopicOptions options) {
+        String period = options.apply(current).attributes().get(TopicRetention.ATTRIBUTE);
+        return period != null && !period.equals(current.attributes().get(TopicRetention.ATTRIBUTE));
+    }
+
+    private static void put(RingAdminClient ring, Command request, boolean setsRetention) {
+        if (!ring.change(request).fields().containsKey(TopicRules.KNOWS_RETENTION) && setsRetention) {
+            throw new AdminException(
+                    Reason.REFUSED,
+                    "ring " + ring.name()
+                            + " has stored the topic, but its release ignores the retention; remove the retention, and set it again after an upgrade");
+        }
     }
 
     /**

@@ -6,10 +6,12 @@ import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -20,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** The rules by which all administration tools turn a wanted change to a topic into requests. All methods are pure. */
 public final class TopicRules {
     public static final int MAX_QUEUES = 1 << 16;
+
+    /** The field of a response by which a ring confirms that it acts on a topic's retention. Earlier releases only store it. */
+    public static final String KNOWS_RETENTION = "knowsRetention";
+
     private static final int DEFAULT_QUEUES = 8;
+    private static final String KEEP_ALIASES_IGNORED = "-" + TopicRetention.ATTRIBUTE;
 
     private TopicRules() {}
 
@@ -115,7 +122,28 @@ public final class TopicRules {
         Stream<String> removed = current.attributes().keySet().stream()
                 .filter(name -> !desired.attributes().containsKey(name))
                 .map(name -> "-" + name);
-        return put(desired, Stream.concat(set, removed).collect(Collectors.joining(",")));
+        Stream<String> ignored = hasIgnoredAliases(current, desired) ? Stream.of(KEEP_ALIASES_IGNORED) : Stream.empty();
+        return put(
+                desired, Stream.of(set, removed, ignored).flatMap(each -> each).collect(Collectors.joining(",")));
+    }
+
+    private static boolean hasIgnoredAliases(TopicConfig current, TopicConfig desired) {
+        Map<String, String> before = current.attributes();
+        Map<String, String> after = desired.attributes();
+        return !before.containsKey(TopicRetention.ATTRIBUTE)
+                && !after.containsKey(TopicRetention.ATTRIBUTE)
+                && TopicRetention.ALIASES.stream().anyMatch(after::containsKey)
+                && TopicRetention.ALIASES.stream()
+                        .allMatch(alias -> Objects.equals(before.get(alias), after.get(alias)));
+    }
+
+    /**
+     * Returns whether a request says that the topic has no retention of its own. An alias that has no effect in one ring
+     * thus gets none when the topic is extended to another.
+     */
+    public static boolean keepsAliasesIgnored(CreateTopicHeader header) {
+        String changes = header.attributes();
+        return changes != null && List.of(changes.split(",")).contains(KEEP_ALIASES_IGNORED);
     }
 
     /** Returns the request that writes a topic's settings unchecked, and leaves its attributes unchanged. */

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  *
  * @param grpc whether the node has a gRPC port
  * @param nameserver whether the node has an embedded nameserver
- * @param backup whether the node has a {@code backupUrl}
+ * @param backup whether the node has a {@code backupUrl} or an {@code archiveUrl}
  * @param givenRequestBytes the setting {@code maxRequestBytesInFlight}, or empty for {@code auto}
  * @param givenPendingBytes the setting {@code maxPendingBytes}, or empty for {@code auto}
  */
@@ -81,6 +81,9 @@ public record MemoryPlan(
         DEPARTED_MEMBERS("departed group members", Scope.RING, 0.2, 0, 4),
         ONEWAY_ENDS("one-way ends of transactions", Scope.RING, 0.2, 0, 4),
         FORWARDED_CHECKS("forwarded transaction checks", Scope.RING, 0.4, 0, 16),
+
+        /** The most that the archive's cache and uploads borrow from the unused part of the budgets. */
+        ARCHIVE("archive, borrowed from unused budgets", Scope.RING, 10, 1, 256),
 
         /** The requests of all ports. The minimum and the maximum apply to one pool. */
         REQUESTS("requests in flight", Scope.NODE, 12.5, 16, 128),
@@ -231,6 +234,7 @@ public record MemoryPlan(
     public long heapBytesOf(Share share) {
         return switch (share) {
             case CONNECTIONS -> connectionBytes(0);
+            case ARCHIVE -> 0;
             // Requests that were already read may exceed a pool by an eighth, and small frames have another eighth.
             case REQUESTS -> sharedRequestBytes().orElse(separateRequestBytes()) / 4 * 5;
             // Raft's cache of recent entries adds up to an eighth.

@@ -21,8 +21,21 @@ import org.jspecify.annotations.Nullable;
  * @param timings latencies and elections; null from releases without them
  * @param release its release and the ring's feature level; null from releases before 0.2.0
  * @param backup its view of the ring's backup, or null if its node has no {@code backupUrl}
+ * @param archive its view of the ring's archive; null from releases without one
  */
-@JsonPropertyOrder({"ring", "nodeId", "raft", "log", "snapshot", "node", "timings", "release", "backup", "failure"})
+@JsonPropertyOrder({
+    "ring",
+    "nodeId",
+    "raft",
+    "log",
+    "snapshot",
+    "node",
+    "timings",
+    "release",
+    "backup",
+    "archive",
+    "failure"
+})
 public record ReplicaStatusBody(
         @Required String ring,
         @Required String nodeId,
@@ -33,7 +46,23 @@ public record ReplicaStatusBody(
         @Nullable String failure,
         @Nullable ReplicaTimings timings,
         @Nullable ReplicaRelease release,
-        @Nullable BackupView backup) {
+        @Nullable BackupView backup,
+        @Nullable ArchiveView archive) {
+
+    /** Creates a status without a view of the archive. */
+    public ReplicaStatusBody(
+            String ring,
+            String nodeId,
+            RaftView raft,
+            LogView log,
+            @Nullable SnapshotView snapshot,
+            NodeView node,
+            @Nullable String failure,
+            @Nullable ReplicaTimings timings,
+            @Nullable ReplicaRelease release,
+            @Nullable BackupView backup) {
+        this(ring, nodeId, raft, log, snapshot, node, failure, timings, release, backup, null);
+    }
 
     /**
      * Role and membership.
@@ -124,6 +153,27 @@ public record ReplicaStatusBody(
             long pendingBytes,
             int holes,
             @Nullable String problem) {}
+
+    /**
+     * The retention by topic in a ring.
+     *
+     * @param bytes the size of the packs that have not expired
+     * @param pendingBytes the size of the full segments that wait to be archived
+     * @param problem why archiving or reading the archive currently fails on this node, or null
+     * @param damage the lost packs and damaged blocks that this node has found, each with its remedy
+     * @param ignoredTopics the topics with an attribute about retention that has no effect; null on a follower and if
+     *     there are none
+     */
+    public record ArchiveView(
+            long bytes,
+            long pendingBytes,
+            @Nullable String problem,
+            List<String> damage,
+            @Nullable String ignoredTopics) {
+        public ArchiveView {
+            damage = List.copyOf(damage);
+        }
+    }
 
     /**
      * The node of a replica.

@@ -16,7 +16,7 @@ public interface ListRow<R extends ListRow<R>> {
     /** Returns a row with only the name, for use when a ring is missing from the sum. */
     R withoutStatistics();
 
-    /** A topic. Its lag is the sum over all its groups, and its size in bytes is an estimate for one replica. */
+    /** A topic. Its lag is the sum over all its groups, and its size in bytes is an estimate for one replica. Its archive is counted separately, as compressed. */
     public record TopicRow(
             String name,
             @Nullable Long queues,
@@ -24,10 +24,11 @@ public interface ListRow<R extends ListRow<R>> {
             @Nullable Double inPerSecond,
             @Nullable Long groups,
             @Nullable Long lag,
-            @Nullable Long bytes)
+            @Nullable Long bytes,
+            @Nullable Long archivedBytes)
             implements ListRow<TopicRow> {
         public TopicRow withBytes(@Nullable Long size) {
-            return new TopicRow(name, queues, messages, inPerSecond, groups, lag, size);
+            return new TopicRow(name, queues, messages, inPerSecond, groups, lag, size, archivedBytes);
         }
 
         @Override
@@ -49,12 +50,13 @@ public interface ListRow<R extends ListRow<R>> {
                     merge(inPerSecond, other.inPerSecond, Double::sum),
                     merge(groups, other.groups, Long::max),
                     merge(lag, other.lag, Long::sum),
-                    bytes == null || other.bytes == null ? null : Long.valueOf(bytes + other.bytes));
+                    bytes == null || other.bytes == null ? null : Long.valueOf(bytes + other.bytes),
+                    merge(archivedBytes, other.archivedBytes, Long::sum));
         }
 
         @Override
         public TopicRow withoutStatistics() {
-            return new TopicRow(name, null, null, null, null, null, null);
+            return new TopicRow(name, null, null, null, null, null, null, null);
         }
     }
 

@@ -32,7 +32,9 @@ public enum Family {
     /**
      * The last message of each key in a compacted topic. Large values are stored in blob files, apart from the keys.
      */
-    ROWS;
+    ROWS,
+    /** The retentions of topics, and the index of their archived messages. */
+    ARCHIVE;
 
     /**
      * Returns whether the family is created only on its first write. A release cannot open a store with a family that

@@ -125,10 +125,11 @@ final class RocksInstance implements AutoCloseable {
         ColumnFamilyOptions rowKeys = familyOptions(
                 options, partitionedTable(cache).setFilterPolicy(bloom).setPartitionFilters(true));
         ColumnFamilyOptions rows = index(withBlobFiles(familyOptions(options, partitionedTable(cache))));
+        ColumnFamilyOptions archive = index(familyOptions(options, partitionedTable(cache)));
         ColumnFamilyOptions producers = familyOptions(insertingByProducer(), options, table(cache));
         DBOptions dbOptions = dbOptions(options, guard);
         List<AutoCloseable> natives =
-                List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, producers, dbOptions);
+                List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, archive, producers, dbOptions);
         Function<Family, ColumnFamilyDescriptor> descriptors = family -> new ColumnFamilyDescriptor(
                 nameOf(family),
                 switch (family) {
@@ -137,6 +138,7 @@ final class RocksInstance implements AutoCloseable {
                     case PRODUCERS -> producers;
                     case ROW_KEYS -> rowKeys;
                     case ROWS -> rows;
+                    case ARCHIVE -> archive;
                     default -> ordinary;
                 });
         try {

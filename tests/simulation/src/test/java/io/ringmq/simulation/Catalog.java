@@ -8,6 +8,7 @@ import io.ringmq.simulation.check.MessagesDelivered;
 import io.ringmq.simulation.check.ModelCheck;
 import io.ringmq.simulation.check.NoErrors;
 import io.ringmq.simulation.check.NobodyLockedOut;
+import io.ringmq.simulation.check.PacksMatchIndex;
 import io.ringmq.simulation.check.ReplicasEqual;
 import io.ringmq.simulation.check.TimersOnTime;
 import io.ringmq.simulation.fault.BucketFaults;
@@ -26,6 +27,7 @@ import io.ringmq.simulation.fault.SmallBudgets;
 import io.ringmq.simulation.fault.StorageFaults;
 import io.ringmq.simulation.fault.Upgrade;
 import io.ringmq.simulation.model.AbandonedModel;
+import io.ringmq.simulation.model.ArchiveModel;
 import io.ringmq.simulation.model.CommitModel;
 import io.ringmq.simulation.model.CompactedModel;
 import io.ringmq.simulation.model.ContentModel;
@@ -45,6 +47,7 @@ import io.ringmq.simulation.model.UserModel;
 import io.ringmq.simulation.model.VersionModel;
 import io.ringmq.simulation.model.WatchModel;
 import io.ringmq.simulation.workload.AbandonedTransaction;
+import io.ringmq.simulation.workload.Archives;
 import io.ringmq.simulation.workload.Commits;
 import io.ringmq.simulation.workload.CompactedSends;
 import io.ringmq.simulation.workload.Counter;
@@ -90,6 +93,7 @@ record Catalog(
     private static Map<String, Workload.Factory> allWorkloads() {
         Map<String, Workload.Factory> workloads = new TreeMap<>();
         workloads.put("abandoned", AbandonedTransaction.FACTORY);
+        workloads.put("archive", Archives.FACTORY);
         workloads.put("commits", Commits::new);
         workloads.put("compacted", CompactedSends::new);
         workloads.put("counter", Counter::new);
@@ -182,6 +186,7 @@ record Catalog(
         checks.put("nobody is locked out", NobodyLockedOut::new);
         checks.put("offsets do not move back", () -> new ModelCheck(CommitModel.class));
         checks.put("pops hide messages", DeliveryChecks::pops);
+        checks.put("packs match the index", PacksMatchIndex::new);
         checks.put("properties are kept", () -> new ModelCheck(ContentModel.class));
         checks.put("queues are lists", DeliveryChecks::queues);
         checks.put("quotas are kept", () -> new ModelCheck(QuotaModel.class));
@@ -196,6 +201,7 @@ record Catalog(
         checks.put("timers are on time", TimersOnTime::new);
         checks.put("tools get answers", () -> new ModelCheck(ToolModel.class));
         checks.put("topics keep each key", () -> new ModelCheck(CompactedModel.class));
+        checks.put("topics keep their retention", () -> new ModelCheck(ArchiveModel.class));
         checks.put("transactions are set aside", () -> new ModelCheck(AbandonedModel.class));
         checks.put("transactions end once", DeliveryChecks::transactions);
         checks.put("watches equal tables", () -> new ModelCheck(WatchModel.class));

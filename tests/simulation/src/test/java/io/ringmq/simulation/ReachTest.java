@@ -33,6 +33,7 @@ class ReachTest {
 
     private static final List<Rare> RARE = List.of(
             new Rare(List.of(), List.of("operator-requests"), "request RESTART_NODE"),
+            new Rare(List.of("archive"), List.of("retention"), "record ADD_PACK", "record RELEASE_PACKS"),
             new Rare(List.of("compacted"), List.of("upgrade"), "record HOLD_ROWS"),
             new Rare(List.of("deduplicated-sends"), List.of("small-budgets"), "record SENT_BOUND"),
             new Rare(

@@ -66,6 +66,11 @@ record BackupTool(String url, String secretKey) {
                 .withPlacement(new Placement(Placement.LOOPBACK.namesrvHost(), List.of(), launcher));
     }
 
+    /** Returns a cluster that has its archive here, and no backup. */
+    ClusterSpec archiving(ClusterSpec spec) {
+        return backedUp(spec).withBrokerKey("backupUrl", "none").withBrokerKey("archiveUrl", url());
+    }
+
     ObjectStore open() throws IOException {
         return ObjectStores.open(StoreUrl.parse(url()), variables());
     }

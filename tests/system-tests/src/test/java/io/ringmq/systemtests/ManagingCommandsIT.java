@@ -90,6 +90,27 @@ class ManagingCommandsIT {
     }
 
     @Test
+    void aTopicGetsARetention() {
+        ringmq.fails(1, "topic create cmd-kept --retention 3650d", "archiveUrl");
+        ringmq.ok("topic create cmd-kept -q 1 --retention 90m");
+        producer.send(Message.of("cmd-kept", "one"));
+        JsonNode topic = ringmq.json("topic describe cmd-kept");
+        assertEquals("90m", topic.at("/settings/0/attributes/retention").asText());
+        assertTrue(
+                topic.get("localBytes").asLong() > 0
+                        && topic.get("archivedBytes").asLong() == 0,
+                topic::toString);
+        ringmq.ok("topic change cmd-kept --retention 1s --yes");
+        await.until(
+                "the message to expire",
+                TIMEOUT,
+                () -> ringmq.json("topic describe cmd-kept").get("messages").asInt() == 0);
+        assertEquals(
+                "Changed topic cmd-kept: 1 queue, read and write.\n",
+                ringmq.ok("topic change cmd-kept --retention default"));
+    }
+
+    @Test
     void optionsSelectSplitAndFormatMessages() {
         new MessageOptionsWalk(ringmq).run();
     }

@@ -188,7 +188,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private void routeTopicsAndGroups() {
         get("topic/config", TopicActions::config, "name");
-        change("create-topic", TopicActions::create, "name", "rings", "queues", "deduplication");
+        change("create-topic", TopicActions::create, "name", "rings", "queues", "deduplication", "retention");
         change(
                 "change-topic",
                 TopicActions::change,
@@ -198,7 +198,8 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 "writeQueues",
                 "readable",
                 "writable",
-                "deduplication");
+                "deduplication",
+                "retention");
         change("delete-topic", TopicActions::delete, "name", "rings");
         get("group/config", GroupActions::config, "name");
         change("create-group", GroupActions::create, "name", "rings", "maxRetries", "consume", "broadcast");

@@ -246,8 +246,9 @@ final class RingReport {
             memberProblem(ring, member)
                     .ifPresent(text -> findings.add(new HealthFinding(Severity.WARNING, text, "node", id(member))));
         }
-        backupProblem(ring)
-                .ifPresent(text -> findings.add(new HealthFinding(Severity.WARNING, text, "ring", ring.name())));
+        Stream.of(backupProblem(ring), archiveProblem(ring))
+                .flatMap(Optional::stream)
+                .forEach(text -> findings.add(new HealthFinding(Severity.WARNING, text, "ring", ring.name())));
         ring.statuses()
                 .filter(status -> status.node().maintenance())
                 .forEach(status -> findings.add(new HealthFinding(
@@ -261,6 +262,16 @@ final class RingReport {
                 .flatMap(status -> Stream.ofNullable(status.backup())
                         .flatMap(backup -> Stream.ofNullable(backup.problem()))
                         .map(problem -> Phrase.BACKUP_FAILS.with(ring.name(), status.nodeId(), problem)))
+                .findFirst();
+    }
+
+    /** Returns one failure or damaged place of the ring's archive, preferably one that the leader reports. */
+    private static Optional<Text> archiveProblem(RingStatus ring) {
+        return Stream.concat(ring.leader().map(ReplicaReport::status).stream(), ring.statuses())
+                .flatMap(status -> Stream.ofNullable(status.archive())
+                        .flatMap(archive ->
+                                Stream.concat(Stream.ofNullable(archive.problem()), archive.damage().stream()))
+                        .map(problem -> Phrase.ARCHIVE_FAILS.with(ring.name(), status.nodeId(), problem)))
                 .findFirst();
     }
 

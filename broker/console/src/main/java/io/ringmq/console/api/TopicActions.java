@@ -8,6 +8,7 @@ import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import java.util.List;
 import java.util.Map;
@@ -99,8 +100,9 @@ final class TopicActions {
         Boolean readable = params.optionalFlag("readable");
         Boolean writable = params.optionalFlag("writable");
         Boolean deduplication = params.optionalFlag(DEDUPLICATION);
+        UnaryOperator<Map<String, String>> retention = retention(params);
         return current -> {
-            Map<String, String> attributes = new TreeMap<>(current.attributes());
+            Map<String, String> attributes = new TreeMap<>(retention.apply(current.attributes()));
             if (deduplication != null && deduplication != Boolean.parseBoolean(attributes.get(DEDUPLICATION))) {
                 attributes.compute(DEDUPLICATION, (name, before) -> deduplication ? "true" : null);
             }
@@ -112,6 +114,19 @@ final class TopicActions {
                     requireNonNullElse(writable, Permissions.isWritable(current.perm())),
                     attributes);
         };
+    }
+
+    private static UnaryOperator<Map<String, String>> retention(Parameters params) {
+        String period = params.text(TopicRetention.ATTRIBUTE, "");
+        if (period.isEmpty()) {
+            return attributes -> attributes;
+        }
+        try {
+            String text = period.equals("default") ? null : TopicRetention.format(TopicRetention.require(period));
+            return attributes -> TopicRetention.with(attributes, text);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.refused(e.getMessage());
+        }
     }
 
     static ClusterChange delete(RequestScopedClient client, Parameters params) {

@@ -46,6 +46,7 @@ public enum Phrase {
     IN_MAINTENANCE("Node {node} is in maintenance."),
     SETTINGS_DIFFER("Node {node} reports a setting that differs between nodes: {detail}"),
     BACKUP_FAILS("The backup of {ring} fails on {node}: {detail}"),
+    ARCHIVE_FAILS("The archive of {ring} fails on {node}: {detail}"),
     LEVEL_CAN_RISE("All nodes of {ring} support feature level {level}. Run ringmq admin finalize."),
     DISK_FILLING("The disk of {node} is {percent}% full."),
     GROUP_BEHIND("Group {group} is {seconds} seconds behind, with a lag of {messages}."),

@@ -1,6 +1,7 @@
 package io.ringmq.broker.admin;
 
 import io.ringmq.broker.access.LocalAddresses;
+import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.cluster.RingLeader;
@@ -52,6 +53,7 @@ public final class OperatorFeature implements Feature {
     private final RingRuntime runtime;
     private final @Nullable AdminAccess access;
     private final BackupFeature backup;
+    private final ArchiveFeature archive;
 
     /**
      * Creates the feature.
@@ -63,7 +65,9 @@ public final class OperatorFeature implements Feature {
             Verification verification,
             RingLeader leader,
             @Nullable AdminAccess access,
-            BackupFeature backup) {
+            BackupFeature backup,
+            ArchiveFeature archive) {
+        this.archive = archive;
         this.backup = backup;
         identity = ring.identity();
         group = ring.group();
@@ -103,7 +107,11 @@ public final class OperatorFeature implements Feature {
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
                 new ReplicaStatusHandler(
-                        identity, group, admin.node(), runtime.clock(), new ReplicaStatusHandler.Sources(backup, view)),
+                        identity,
+                        group,
+                        admin.node(),
+                        runtime.clock(),
+                        new ReplicaStatusHandler.Sources(backup, archive, view)),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

@@ -1,5 +1,6 @@
 package io.ringmq.broker.admin;
 
+import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.scrub.Scrubber;
@@ -38,7 +39,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
     private final Sources sources;
 
     /** The parts of the ring that add to the status of its Raft group. */
-    record Sources(BackupFeature backup, RingView view) {}
+    record Sources(BackupFeature backup, ArchiveFeature archive, RingView view) {}
 
     ReplicaStatusHandler(RingIdentity identity, RaftGroup group, AdminNode node, Clock clock, Sources sources) {
         this.identity = identity;
@@ -75,7 +76,8 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         sources.view.featureLevel(),
                         group.membership().introductions().differences(),
                         group.membership().introductions().conflicts()),
-                sources.backup.status());
+                sources.backup.status(),
+                sources.archive.status());
         Command response = request.reply(ResponseCode.SUCCESS, null).withBody(body.encode());
         responder.reply(
                 Retirement.isRetired(group, sources.view)

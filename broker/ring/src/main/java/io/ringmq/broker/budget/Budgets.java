@@ -19,6 +19,7 @@ public final class Budgets {
     private final LongSupplier uptimeMs;
     private final List<Budget> all = new CopyOnWriteArrayList<>();
     private final List<Budget> inHeap = new CopyOnWriteArrayList<>();
+    private final List<LongSupplier> borrowed = new CopyOnWriteArrayList<>();
     private final Map<String, LongAdder> refusals = new ConcurrentHashMap<>();
 
     public Budgets(Capacity capacity, LongSupplier uptimeMs) {
@@ -62,6 +63,20 @@ public final class Budgets {
 
     /** Returns the heap that the budgets allow and do not use. It is negative if they are exceeded in total. */
     public long unusedHeapBytes() {
+        return freeHeapBytes()
+                - borrowed.stream().mapToLong(LongSupplier::getAsLong).sum();
+    }
+
+    /**
+     * Lends heap that the budgets do not use to a cache, and returns the cache's limit. That is at most half of the free
+     * bytes, so that connections keep the other half, and at least the smallest size of the share.
+     */
+    public LongSupplier borrowHeap(Share share, LongSupplier usedBytes) {
+        borrowed.add(usedBytes);
+        return () -> Math.max(share.of(0), Math.min(heapBytes(share), freeHeapBytes() / 2));
+    }
+
+    private long freeHeapBytes() {
         return inHeap.stream()
                 .mapToLong(budget -> budget.limitBytes() - budget.usedBytes())
                 .sum();

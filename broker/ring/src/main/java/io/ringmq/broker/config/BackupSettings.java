@@ -11,8 +11,10 @@ import java.util.Optional;
  *
  * @param url the store, or empty if there is no backup
  * @param allowsGaps whether a full disk is cleaned even of log that has not been uploaded
+ * @param archiveUrl the store of the archive, or empty if that is the store of the backup
  */
-public record BackupSettings(Optional<StoreUrl> url, int windowHours, int intervalMs, boolean allowsGaps) {
+public record BackupSettings(
+        Optional<StoreUrl> url, int windowHours, int intervalMs, boolean allowsGaps, Optional<StoreUrl> archiveUrl) {
     private static final SettingKey<Optional<StoreUrl>> URL = SettingKey.plain(
             "backupUrl",
             "none",
@@ -39,17 +41,24 @@ public record BackupSettings(Optional<StoreUrl> url, int windowHours, int interv
             "backupWhenDiskFull",
             "refuse",
             "refuse or gap",
-            "What happens when the disk fills with log that has not been uploaded. refuse keeps it and rejects messages."
-                    + " gap deletes it above diskSpaceCleanForciblyRatio, and that period cannot be restored.",
+            "What happens when the disk fills with log that is not yet in the backup or the archive. refuse keeps it and rejects messages."
+                    + " gap deletes it above diskSpaceCleanForciblyRatio, and that period cannot be restored or read.",
             BackupSettings::parsePolicy);
-    static final KeyGroup KEYS = new KeyGroup("Backup", URL, WINDOW_HOURS, INTERVAL_MS, WHEN_DISK_FULL);
+    private static final SettingKey<Optional<StoreUrl>> ARCHIVE_URL = SettingKey.plain(
+            "archiveUrl",
+            "none",
+            "s3://BUCKET/PREFIX with options, file:/DIRECTORY, or none",
+            "Where topics with a [long retention](../retention.md) are archived, the same on every node. With none, the archive is in backupUrl.",
+            BackupSettings::parseUrl);
+    static final KeyGroup KEYS = new KeyGroup("Backup", URL, WINDOW_HOURS, INTERVAL_MS, WHEN_DISK_FULL, ARCHIVE_URL);
 
     static BackupSettings of(Settings values) {
         return new BackupSettings(
                 values.get(URL),
                 values.get(WINDOW_HOURS),
                 values.get(INTERVAL_MS),
-                values.get(WHEN_DISK_FULL).equals("gap"));
+                values.get(WHEN_DISK_FULL).equals("gap"),
+                values.get(ARCHIVE_URL));
     }
 
     private static Optional<StoreUrl> parseUrl(String text) {

@@ -114,7 +114,8 @@ public record BrokerConfig(
                 node.rings().size(),
                 values.get(Keys.GRPC_PORT).isPresent(),
                 node.nameserverPort().isPresent(),
-                storage.backup().url().isPresent(),
+                storage.backup().url().isPresent()
+                        || storage.backup().archiveUrl().isPresent(),
                 values.get(Keys.MAX_REQUEST_BYTES_IN_FLIGHT),
                 values.get(Keys.MAX_PENDING_BYTES));
         Map<SettingKey<?>, Object> sizes = Map.of(

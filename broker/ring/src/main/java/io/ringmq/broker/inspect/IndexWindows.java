@@ -45,7 +45,9 @@ final class IndexWindows {
         }
         return backwards
                 ? view.lastBefore(topic, queue, offset + 1)
-                : view.read(topic, queue, offset, 1).stream().findFirst().orElse(null);
+                : view.read(topic, queue, view.firstReadable(topic, queue, offset), 1).stream()
+                        .findFirst()
+                        .orElse(null);
     }
 
     private static @Nullable QueueEntry find(List<QueueEntry> window, long offset) {

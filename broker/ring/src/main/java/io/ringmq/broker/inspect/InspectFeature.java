@@ -2,6 +2,7 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.cluster.RingIdentity;
@@ -128,14 +129,14 @@ public final class InspectFeature implements Feature {
     }
 
     private static RequestHandler jsonHandler(Function<Command, Object> function) {
-        return (request, responder) -> {
+        return ColdReadException.repeating((request, responder) -> {
             try {
                 responder.reply(RecordJson.reply(request, function.apply(request)));
             } catch (OffsetRemovedException e) {
                 throw new CommandException(
                         ResponseCode.SYSTEM_BUSY, "retention has just deleted these messages; retry the request", e);
             }
-        };
+        });
     }
 
     private RequestHandler listing(Lister list) {

@@ -231,10 +231,8 @@ final class MessageBrowser {
      */
     private long firstAfter(String topic, int queue, long position) {
         long maxOffset = view.maxOffset(topic, queue);
-        QueueEntry last = view.lastBefore(topic, queue, maxOffset);
-        return last == null || last.physicalOffset() <= position
-                ? maxOffset
-                : view.firstFrom(topic, queue, position + 1);
+        long last = view.queues().positionBefore(topic, queue, maxOffset);
+        return last < 0 || last <= position ? maxOffset : view.queues().searchPosition(topic, queue, position + 1);
     }
 
     /** Returns the next message of a queue from an offset on, unless it is outside the range of the query. */
@@ -254,9 +252,10 @@ final class MessageBrowser {
             throw new CommandException(
                     ResponseCode.QUERY_NOT_FOUND, "topic " + query.topic() + " has no queue " + query.queueId());
         }
-        long from = Math.max(query.offset(), view.minOffset(query.topic(), query.queueId()));
+        long from = query.offset();
         List<MessageRef> chosen = new ArrayList<>();
         while (chosen.size() <= query.limit()) {
+            from = view.firstReadable(query.topic(), query.queueId(), from);
             List<QueueEntry> entries =
                     view.read(query.topic(), query.queueId(), from, query.limit() + 1 - chosen.size());
             if (entries.isEmpty()) {
@@ -278,7 +277,11 @@ final class MessageBrowser {
      * topic is reported as not found.
      */
     LoggedMessage locate(MessageQuery query) {
-        ByteBuffer bytes = stored.at(query.topic(), query.position());
+        ByteBuffer logged = stored.at(query.topic(), query.position());
+        QueueEntry archived = logged == null && query.position() < log.startOffset()
+                ? view.queues().archivedAt(query.topic(), query.position())
+                : null;
+        ByteBuffer bytes = archived == null ? logged : archived.row();
         WireMessage message = bytes == null ? null : MessageLayout.read(bytes);
         Frame frame = bytes == null ? null : log.frameContaining(query.position());
         if (message == null

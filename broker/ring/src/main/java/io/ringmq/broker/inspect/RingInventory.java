@@ -11,6 +11,7 @@ import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.LagTopics;
+import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
@@ -224,6 +225,7 @@ final class RingInventory {
     }
 
     private TopicRow row(TopicConfig topic, LongSummaryStatistics lags, MessageCounts held) {
+        RetainedTopic retained = view.archive().topic(topic.name());
         return new TopicRow(
                 topic.name(),
                 (long) topic.queues(),
@@ -231,7 +233,8 @@ final class RingInventory {
                 traffic.storedPerSecond(topic.name()),
                 lags.getCount(),
                 lags.getSum(),
-                null);
+                null,
+                retained == null ? 0 : retained.extent().bytes());
     }
 
     /**

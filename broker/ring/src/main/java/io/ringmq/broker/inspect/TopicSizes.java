@@ -31,7 +31,7 @@ final class TopicSizes {
         this.counts = counts;
     }
 
-    /** Returns the stored bytes of a topic's messages, or null if it is gone or the response has read too much. */
+    /** Returns the bytes of a topic's messages on this node, or null if it is gone or the response has read too much. */
     @Nullable
     Long bytes(String name) {
         TopicConfig topic = view.topic(name);
@@ -42,7 +42,7 @@ final class TopicSizes {
                 .filter(queue -> queue < topic.queues())
                 .toArray();
         long offsets = Arrays.stream(queues)
-                .mapToLong(queue -> view.maxOffset(name, queue) - view.minOffset(name, queue))
+                .mapToLong(queue -> view.maxOffset(name, queue) - firstLocal(name, queue))
                 .sum();
         long stride = Math.max(SAMPLE_MESSAGES, (offsets + SAMPLES_PER_TOPIC - 1) / SAMPLES_PER_TOPIC);
         double bytes = 0;
@@ -50,7 +50,8 @@ final class TopicSizes {
             if (readBytes >= MAX_READ_BYTES) {
                 return null;
             }
-            bytes += meanBytes(name, queue, stride) * counts.held(name, queue);
+            bytes += meanBytes(name, queue, stride)
+                    * counts.between(name, queue, firstLocal(name, queue), Long.MAX_VALUE);
         }
         return Math.round(bytes);
     }
@@ -60,8 +61,8 @@ final class TopicSizes {
         long end = view.maxOffset(topic, queue);
         double bytes = 0;
         long offsets = 0;
-        for (long from = view.minOffset(topic, queue); from < end; from += stride) {
-            List<QueueEntry> sample = view.read(topic, queue, from, SAMPLE_MESSAGES);
+        for (long from = firstLocal(topic, queue); from < end; from += stride) {
+            List<QueueEntry> sample = view.queues().readFromLog(topic, queue, from, SAMPLE_MESSAGES);
             readBytes += LOOKUP_BYTES
                     + sample.stream()
                             .filter(QueueEntry::isRow)
@@ -73,5 +74,10 @@ final class TopicSizes {
             offsets += weight;
         }
         return offsets == 0 ? 0 : bytes / offsets;
+    }
+
+    /** Returns the first offset whose message is on this node. */
+    private long firstLocal(String topic, int queue) {
+        return view.isCompacted(topic) ? view.minOffset(topic, queue) : view.firstInLog(topic, queue);
     }
 }

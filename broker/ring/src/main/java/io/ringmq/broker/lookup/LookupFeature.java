@@ -1,5 +1,6 @@
 package io.ringmq.broker.lookup;
 
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusalCodec;
 import io.ringmq.broker.call.RemotingCall;
@@ -81,7 +82,7 @@ public final class LookupFeature implements Feature {
     public void register(FeatureHandlers table) {
         table.on(RequestCode.QUERY_MESSAGE, this::byKey);
         table.on(RequestCode.VIEW_MESSAGE_BY_ID, this::byId);
-        table.on(RequestCode.QUERY_CONSUME_QUEUE, this::queue);
+        table.on(RequestCode.QUERY_CONSUME_QUEUE, ColdReadException.repeating(this::queue));
     }
 
     /**

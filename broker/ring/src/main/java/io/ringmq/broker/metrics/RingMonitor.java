@@ -75,6 +75,13 @@ public final class RingMonitor {
                     "backup",
                     "the backup fails; ringmq admin status and the log give the cause"));
         }
+        if (service.archiveFails()) {
+            problems.add(new Problem(
+                    Severity.DEGRADED,
+                    name,
+                    "archive",
+                    "the archive fails or is damaged; ringmq admin status and the log give the cause"));
+        }
         return problems;
     }
 }

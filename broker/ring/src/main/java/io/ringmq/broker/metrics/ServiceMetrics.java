@@ -1,5 +1,6 @@
 package io.ringmq.broker.metrics;
 
+import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.budget.Budgets;
@@ -43,6 +44,7 @@ public final class ServiceMetrics {
     private final RowView rows;
     private final Throttle throttle;
     private final BackupFeature backup;
+    private final ArchiveFeature archive;
 
     public ServiceMetrics(
             SharedState state,
@@ -54,7 +56,9 @@ public final class ServiceMetrics {
             RowView rows,
             Budgets budgets,
             Throttle throttle,
-            BackupFeature backup) {
+            BackupFeature backup,
+            ArchiveFeature archive) {
+        this.archive = archive;
         this.backup = backup;
         this.state = state;
         this.traffic = traffic;
@@ -80,6 +84,7 @@ public final class ServiceMetrics {
                 1);
         samples.gauge("ringmq_feature_level", "The feature level of the ring.", state.featureLevel());
         budgets(samples);
+        ArchiveMetrics.collect(samples, archive);
         BackupMetrics.collect(samples, backup.status(), leads);
         QuotaMetrics.collect(samples, throttle.limiters(), names);
         for (ClientZone zone : ClientZone.values()) {
@@ -91,6 +96,10 @@ public final class ServiceMetrics {
             clients(samples, names);
             lag.collect(samples, names, nowMs);
         }
+    }
+
+    boolean archiveFails() {
+        return archive.fails();
     }
 
     boolean backupFails() {

@@ -21,8 +21,12 @@ public record ConsumptionRates(RingView view, TrafficStats traffic, BooleanSuppl
         long offsets = Math.max(0, to - Math.max(0, before));
         // A first commit may only set the start position, and offsets before the log may be gaps or deleted messages.
         long certain =
-                before < 0 ? 0 : Math.max(0, to - Math.max(before, view.firstInLog(commit.topic(), commit.queueId())));
+                before < 0 ? 0 : Math.max(0, to - Math.max(before, firstWithoutGaps(commit.topic(), commit.queueId())));
         traffic.consumed(commit.group(), commit.topic(), certain, offsets - certain);
+    }
+
+    private long firstWithoutGaps(String topic, int queueId) {
+        return view.isCompacted(topic) ? view.firstInLog(topic, queueId) : view.minOffset(topic, queueId);
     }
 
     @Override

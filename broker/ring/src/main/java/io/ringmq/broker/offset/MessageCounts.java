@@ -66,9 +66,12 @@ public final class MessageCounts {
         if (fromOffset >= to) {
             return 0;
         }
+        if (!view.isCompacted(topic)) {
+            return Math.max(0, to - Math.max(fromOffset, view.minOffset(topic, queueId)));
+        }
         long firstInLog = view.firstInLog(topic, queueId);
         long logged = Math.max(0, to - Math.max(fromOffset, firstInLog));
-        if (fromOffset >= firstInLog || !view.isCompacted(topic)) {
+        if (fromOffset >= firstInLog) {
             return logged;
         }
         long from = Math.max(fromOffset, view.minOffset(topic, queueId));

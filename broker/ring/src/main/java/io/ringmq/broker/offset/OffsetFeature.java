@@ -1,5 +1,6 @@
 package io.ringmq.broker.offset;
 
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
@@ -97,8 +98,10 @@ public final class OffsetFeature implements Feature {
         table.on(RequestCode.GET_MIN_OFFSET, this::handleSearch, standbyQueue::resolving);
         table.on(RequestCode.GET_EARLIEST_MSG_STORETIME, this::earliestStoreTime, standbyQueue::resolving);
         table.on(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, this::handleSearch, standbyQueue::resolving);
-        table.on(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, afterCommits.apply(resetHandler::reset));
-        table.on(RequestCode.CLONE_GROUP_OFFSET, afterCommits.apply(copyHandler::copy));
+        table.on(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                afterCommits.apply(ColdReadException.repeating(resetHandler::reset)));
+        table.on(RequestCode.CLONE_GROUP_OFFSET, afterCommits.apply(ColdReadException.repeating(copyHandler::copy)));
         table.on(RequestCode.QUERY_CORRECTION_OFFSET, surveyAfterCommits.apply(this::slowest));
         table.on(RequestCode.GET_ALL_CONSUMER_OFFSET, surveyAfterCommits.apply(this::allOffsets));
         table.on(RequestCode.GET_ALL_DELAY_OFFSET, this::delayOffsets);

@@ -2,6 +2,7 @@ package io.ringmq.broker.offset;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
@@ -114,8 +115,8 @@ public final class OffsetOperations {
      * happen on a Raft thread.
      */
     private void readOnWorker(Call call, Outcome<Long> outcome, Supplier<Long> reader) {
-        Outcome<Boolean> read = outcome.from(caughtUp -> reader.get());
-        proposals.read(outcome.after(caughtUp -> workers.resume(call, () -> read.done(true))), () -> true);
+        Runnable read = () -> ColdReadException.runOrRepeat(() -> outcome.done(reader.get()), outcome::failed);
+        proposals.read(outcome.after(caughtUp -> workers.resume(call, read)), () -> true);
     }
 
     private long find(Search search) {

@@ -10,7 +10,6 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
-import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -99,9 +98,8 @@ public final class ResetPlan {
     private RetryFence makeFence() {
         long afterEarlier = 0;
         for (Move move : moves.values()) {
-            for (QueueEntry first : view.read(topic, move.queueId, move.to, 1)) {
-                firstRepeated = Math.min(firstRepeated, first.physicalOffset());
-            }
+            long first = view.queues().positionFrom(topic, move.queueId, move.to);
+            firstRepeated = first < 0 ? firstRepeated : Math.min(firstRepeated, first);
             afterEarlier = Math.max(afterEarlier, afterLastBefore(move.queueId, move.to));
         }
         int queueId = moves.size() == view.readQueues(topic) ? RetryFence.ALL_QUEUES : moves.firstKey();
@@ -119,8 +117,7 @@ public final class ResetPlan {
 
     /** Returns a physical offset greater than that of every message before a queue offset. */
     private long afterLastBefore(int queueId, long offset) {
-        QueueEntry last = view.lastBefore(topic, queueId, offset);
-        return last == null ? 0 : last.physicalOffset() + 1;
+        return view.queues().positionBefore(topic, queueId, offset) + 1;
     }
 
     private void discard(RetryFence by, List<String> retryTopics) {

@@ -2,6 +2,7 @@ package io.ringmq.broker.pop;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
@@ -59,12 +60,11 @@ final class DeadLetterOperation implements Operation<PopReceipt, Done> {
     }
 
     private void move(Call call, PopReceipt receipt, Outcome<Done> outcome) {
-        try {
-            proposals.propose(
-                    messages.deadLetter(call.caller(), receipt), outcome.from(results -> toResult(receipt, results)));
-        } catch (RuntimeException e) {
-            outcome.failed(e);
-        }
+        ColdReadException.runOrRepeat(
+                () -> proposals.propose(
+                        messages.deadLetter(call.caller(), receipt),
+                        outcome.from(results -> toResult(receipt, results))),
+                outcome::failed);
     }
 
     private Done toResult(PopReceipt receipt, List<ApplyResult> results) {

@@ -1,5 +1,6 @@
 package io.ringmq.broker.pop;
 
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.pop.BatchHolders.HeldBatch;
 import io.ringmq.broker.pop.BatchHolders.Holder;
@@ -133,7 +134,13 @@ final class PopReplays {
         if (held == null || offsets.isEmpty()) {
             return false;
         }
-        PopSelection selection = select(held, offsets);
+        PopSelection selection;
+        try {
+            selection = select(held, offsets);
+        } catch (ColdReadException e) {
+            dueMs.replace(held, nowMs());
+            throw e;
+        }
         if (!pop.call().reserve(PopService.withHandles(pop, selection.bytes()))) {
             dueMs.replace(held, nowMs());
             return false;

@@ -1,6 +1,7 @@
 package io.ringmq.broker.pop;
 
 import io.ringmq.broker.budget.ByteCost;
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.filter.TagFilter;
 import io.ringmq.broker.message.FencedRetries;
@@ -188,7 +189,7 @@ final class PopSelector {
 
     private long remaining(GroupQueue queue, long nextOffset) {
         long max = view.maxOffset(queue.topic(), queue.queueId());
-        return Math.max(0, max - Math.max(nextOffset, view.minOffset(queue.topic(), queue.queueId())));
+        return Math.max(0, max - view.firstReadable(queue.topic(), queue.queueId(), nextOffset));
     }
 
     /**
@@ -199,7 +200,7 @@ final class PopSelector {
      */
     PopSelection select(GroupQueue queue, MessageFilter filter, int maxMessages, int maxBytes) {
         long expected = pops.nextPopOffset(queue);
-        long from = Math.max(from(queue, expected), view.minOffset(queue.topic(), queue.queueId()));
+        long from = view.firstReadable(queue.topic(), queue.queueId(), from(queue, expected));
         boolean redeliveries = PopTopics.isRetry(queue.group(), queue.topic());
         MessageFilter effective = redeliveries ? TagFilter.ALL : filter;
         Scan scan = new Scan(new FencedRetries(view, stored).narrow(effective, queue.group(), queue.topic()), from);
@@ -224,9 +225,19 @@ final class PopSelector {
     private void scan(GroupQueue queue, Scan scan) {
         boolean compacted = view.isCompacted(queue.topic());
         long maxOffset = view.maxOffset(queue.topic(), queue.queueId());
-        int readEntries = compacted ? PopLimits.MAX_MESSAGES : MAX_READ_ENTRIES;
+        boolean archived = !compacted && scan.nextOffset < view.firstInLog(queue.topic(), queue.queueId());
+        int readEntries = compacted || archived ? PopLimits.MAX_MESSAGES : MAX_READ_ENTRIES;
         while (!scan.isFull() && scan.scanned < limits.maxScanned() && scan.rowBytes < MAX_ROW_BYTES) {
-            List<QueueEntry> page = view.read(queue.topic(), queue.queueId(), scan.nextOffset, readEntries);
+            List<QueueEntry> page;
+            try {
+                page = view.read(queue.topic(), queue.queueId(), scan.nextOffset, readEntries);
+            } catch (RefusedException e) {
+                // A scan that has made progress ends before a block of the archive that is not at hand.
+                if (scan.scanned == 0) {
+                    throw e;
+                }
+                return;
+            }
             if (page.isEmpty()) {
                 scan.nextOffset = compacted ? Math.max(scan.nextOffset, maxOffset) : scan.nextOffset;
                 return;

@@ -3,6 +3,7 @@ package io.ringmq.broker.pop;
 import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
@@ -115,8 +116,12 @@ final class PopService {
 
     private void attempt(PendingPop pop, int attemptNumber) {
         Runnable selecting = () -> attempt(pop, attemptNumber, selector.limits().maxBytes());
-        if (!replays.serve(pop, task -> workers.resume(pop.call(), () -> runGuarded(pop, task)), selecting)) {
-            selecting.run();
+        try {
+            if (!replays.serve(pop, task -> workers.resume(pop.call(), () -> runGuarded(pop, task)), selecting)) {
+                selecting.run();
+            }
+        } catch (ColdReadException e) {
+            e.resume(pop.call(), workers, pop.outcome(), () -> runGuarded(pop, () -> attempt(pop, attemptNumber + 1)));
         }
     }
 
@@ -266,7 +271,7 @@ final class PopService {
                     remainingBytes -= selection.bytes();
                 }
             } catch (RuntimeException e) {
-                failure = e;
+                failure = failure instanceof ColdReadException ? failure : e;
                 if (!chosen.isEmpty()) {
                     break;
                 }

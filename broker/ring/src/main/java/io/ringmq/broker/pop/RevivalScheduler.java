@@ -1,5 +1,6 @@
 package io.ringmq.broker.pop;
 
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -35,7 +36,7 @@ final class RevivalScheduler {
         scheduler = new DeadlineScheduler(
                 "popped messages",
                 proposals,
-                new InFlight(pops, messages, runtime.uptimeMs()),
+                new InFlight(pops, messages, runtime.uptimeMs(), () -> wakeBy(0)),
                 proposals.clock(),
                 runtime.timer(),
                 runtime.executor());
@@ -61,7 +62,7 @@ final class RevivalScheduler {
         /** The due time in the state when the batch was deferred. A renewal changes that time. */
         final long dueMs;
 
-        long untilMs;
+        volatile long untilMs;
         long backoffMs = INITIAL_BACKOFF_MS;
         long failedOffset = -1;
 
@@ -88,6 +89,7 @@ final class RevivalScheduler {
         private final RevivalRecords messages;
         private final LongSupplier uptimeMs;
         private final ThrottledLog warnings;
+        private final Runnable wake;
 
         /** The deferred batches. All are in flight, except those resolved since the last survey. */
         private final Map<PopBatch, Deferral> deferred = new HashMap<>();
@@ -95,7 +97,8 @@ final class RevivalScheduler {
         private long nextSurveyMs = Long.MIN_VALUE;
         private long earliestMs = PopView.NOTHING_IN_FLIGHT;
 
-        InFlight(PopState pops, RevivalRecords messages, LongSupplier uptimeMs) {
+        InFlight(PopState pops, RevivalRecords messages, LongSupplier uptimeMs, Runnable wake) {
+            this.wake = wake;
             this.pops = pops;
             this.messages = messages;
             this.uptimeMs = uptimeMs;
@@ -189,6 +192,13 @@ final class RevivalScheduler {
                 }
                 try {
                     stuck |= !add(batch, offset, deferral, proposal);
+                } catch (ColdReadException e) {
+                    defer(batch, deferral);
+                    boolean unused = e.fetch().then(() -> {
+                        deferral.untilMs = uptimeMs.getAsLong();
+                        wake.run();
+                    });
+                    return false;
                 } catch (RuntimeException e) {
                     warnings.error(describe(batch, offset) + " cannot be delivered again now, and stays in flight", e);
                     deferral.failedOffset = offset;

@@ -162,6 +162,11 @@ public final class Proposals implements Proposer {
         return gate.refusalReason() == null;
     }
 
+    /** Returns whether the ring was restored and has not begun its new incarnation yet. */
+    public boolean isRestoring() {
+        return restoring.getAsBoolean();
+    }
+
     /** Throws the refusal for a write if the ring was restored and has not begun its new incarnation yet. */
     public void requireStarted() {
         if (restoring.getAsBoolean()) {

@@ -82,7 +82,7 @@ public final class PullFeature implements Feature.ArrivalListener {
                 new PullChecks(view, ring.topics(), membership.consumers(), filters, new FencedRetries(view, stored)),
                 new PullProgress(proposals, view, commits),
                 new QueueScanner(view, stored, limits, traffic),
-                new PullOperation.Settings(
+                new PullSettings(
                         waiting, limits.maxHoldMs(), forwarder.isBehindOneAddress(), replicas::serves, ring.throttle()),
                 runtime);
         standbyQueue = new StandbyQueueResolver(view);

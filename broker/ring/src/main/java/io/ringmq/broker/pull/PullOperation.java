@@ -4,6 +4,7 @@ import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
@@ -23,7 +24,6 @@ import io.ringmq.store.commitlog.OffsetRemovedException;
 import java.time.Clock;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +77,9 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
      */
     private static final long MAX_SKIPPED_AGE_MS = 1_000;
 
+    /** How often a pull waits for a block, which other readers may evict before it is read. */
+    private static final int MAX_FETCHES = 3;
+
     /**
      * The refusals after which clients give up. A follower passes a read barrier first, because it may be replaying the log
      * from long ago, as after the loss of its disk.
@@ -88,38 +91,25 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
     private final PullChecks checks;
     private final PullProgress progress;
     private final QueueScanner reader;
-    private final Settings settings;
+    private final PullSettings settings;
     private final WaitingRequests<TopicQueue, WaitingPull> polling;
     private final Clock clock;
     private final Clock wallClock;
     private final ClientWorkers workers;
-
-    /**
-     * The settings that all pulls share.
-     *
-     * @param maxHoldMs the longest time to wait for messages
-     * @param servesZone see {@link ZoneReplicas#serves}
-     */
-    record Settings(
-            WaitingRequests.Bounds waiting,
-            long maxHoldMs,
-            boolean behindOneAddress,
-            BooleanSupplier servesZone,
-            Throttle throttle) {}
 
     PullOperation(
             Proposals proposals,
             PullChecks checks,
             PullProgress progress,
             QueueScanner reader,
-            Settings settings,
+            PullSettings settings,
             RingRuntime runtime) {
         this.proposals = proposals;
         this.checks = checks;
         this.progress = progress;
         this.reader = reader;
         this.settings = settings;
-        polling = new WaitingRequests<>(settings.waiting, runtime.timer(), runtime.workers());
+        polling = new WaitingRequests<>(settings.waiting(), runtime.timer(), runtime.workers());
         clock = runtime.monotonicClock();
         wallClock = runtime.clock();
         workers = runtime.workers();
@@ -140,7 +130,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         try {
             start(call, request, byZone, outcome);
         } catch (RefusedException e) {
-            boolean goesToLeader = byZone && !settings.servesZone.getAsBoolean();
+            boolean goesToLeader = byZone && !settings.servesZone().getAsBoolean();
             if (proposals.isLeader()
                     || goesToLeader
                     || !FINAL_FOR_CLIENTS.contains(e.refusal().reason())) {
@@ -213,13 +203,14 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         private boolean hasTriedToCatchUp;
         private boolean endUncertain;
         private boolean hasTurn;
+        private int fetches;
         private long reportSkippedByMs = Long.MAX_VALUE;
 
         Pull(Call call, PullRequest request, MessageFilter filter, boolean byZone, Outcome<PullResult> outcome) {
             this.call = call;
             this.request = request;
             this.filter = filter;
-            holdMs = Math.min(Math.min(request.holdMs(), settings.maxHoldMs), call.remainingMs());
+            holdMs = Math.min(Math.min(request.holdMs(), settings.maxHoldMs()), call.remainingMs());
             this.byZone = byZone;
             this.outcome = outcome;
         }
@@ -240,11 +231,11 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         }
 
         private boolean isPinnedToReplica() {
-            return byZone || settings.behindOneAddress;
+            return byZone || settings.behindOneAddress();
         }
 
         private boolean isRedirecting() {
-            return isAtFollowerOfZone() && !settings.servesZone.getAsBoolean();
+            return isAtFollowerOfZone() && !settings.servesZone().getAsBoolean();
         }
 
         private void attemptNow(long fromOffset) {
@@ -257,7 +248,9 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             }
             long redirection = progress.redirectOffset(call, request, fromOffset);
             if (redirection != PullProgress.NONE) {
-                respond(NextAction.MOVED, find(fromOffset, Integer.MAX_VALUE).withoutMessages(redirection));
+                QueueReadResult found =
+                        reader.mayBeArchived(request, fromOffset) ? resumption() : find(fromOffset, Integer.MAX_VALUE);
+                respond(NextAction.MOVED, found.withoutMessages(redirection));
                 return;
             }
             if (isLeader && progress.isStale(request)) {
@@ -287,7 +280,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         }
 
         private Throttle.@Nullable Outflow quotas() {
-            return settings.throttle.outflow(call, request.group(), request.topic());
+            return settings.throttle().outflow(call, request.group(), request.topic());
         }
 
         /** Holds a pull that is over a quota. If its time is up, the result is AGAIN, because the queue has not ended. */
@@ -306,7 +299,17 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         }
 
         private void read(long fromOffset, int maxBytes) {
-            QueueReadResult found = find(fromOffset, maxBytes);
+            try {
+                respondTo(find(fromOffset, maxBytes), fromOffset, maxBytes);
+            } catch (ColdReadException e) {
+                if (++fetches > MAX_FETCHES) {
+                    throw e;
+                }
+                e.resume(call, workers, outcome, () -> runGuarded(() -> attempt(fromOffset)));
+            }
+        }
+
+        private void respondTo(QueueReadResult found, long fromOffset, int maxBytes) {
             if (mayMistakeForEnd(found)) {
                 hasTriedToCatchUp = true;
                 Runnable retry = () -> read(fromOffset, maxBytes);
@@ -319,7 +322,8 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             switch (found.status()) {
                 case FOUND -> reserveAndRespond(found, fromOffset);
                 case NO_MATCH -> respond(NextAction.AGAIN, found);
-                case BELOW_START -> belowStart(found, fromOffset);
+                case BELOW_START -> skipOnLeader(NextAction.MOVED, found, fromOffset);
+                case IN_GAP -> skipOnLeader(NextAction.AGAIN, found, fromOffset);
                 case AT_END -> waitOrRespond(found);
                 case BEYOND_END -> beyondEnd(found.withNextOffset(fromOffset));
             }
@@ -339,9 +343,9 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             submit(task);
         }
 
-        private void belowStart(QueueReadResult found, long fromOffset) {
+        private void skipOnLeader(NextAction nextAction, QueueReadResult found, long fromOffset) {
             if (proposals.isLeader()) {
-                respond(NextAction.MOVED, found);
+                respond(nextAction, found);
             } else {
                 respond(NextAction.ASK_LEADER, found.withNextOffset(fromOffset));
             }

@@ -31,7 +31,9 @@ public record QueueReadResult(
         /** The offset is beyond the end: either it was never written, or this replica has not applied it yet. */
         BEYOND_END,
         /** The message at the offset has been deleted. */
-        BELOW_START
+        BELOW_START,
+        /** The offset is in a gap of the archive, and the queue has earlier messages. */
+        IN_GAP
     }
 
     /** Returns the result for a replica that cannot determine what lies at an offset. */

@@ -1,5 +1,6 @@
 package io.ringmq.broker.pull;
 
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.pull.QueueReadResult.Status;
@@ -98,15 +99,20 @@ final class QueueScanner {
         long minOffset = view.minOffset(topic, queueId);
         long maxOffset = view.maxOffset(topic, queueId);
         boolean compacted = view.isCompacted(topic);
-        if (fromOffset < (compacted ? 0 : minOffset)) {
-            return emptyResult(Status.BELOW_START, minOffset, minOffset, maxOffset);
+        long first = compacted && fromOffset >= 0 ? fromOffset : view.firstReadable(topic, queueId, fromOffset);
+        if (fromOffset < first) {
+            return emptyResult(
+                    fromOffset < view.minOffset(topic, queueId) ? Status.BELOW_START : Status.IN_GAP,
+                    first,
+                    minOffset,
+                    maxOffset);
         }
         if (fromOffset > maxOffset) {
             return emptyResult(Status.BEYOND_END, resumeOffset(request, minOffset, maxOffset), minOffset, maxOffset);
         }
         Selection selection = new Selection(request, filter, fromOffset, limitBytes);
         while (selection.needsMore() && selection.nextOffset < maxOffset) {
-            List<QueueEntry> entries = view.read(topic, queueId, selection.nextOffset, selection.chunkEntries());
+            List<QueueEntry> entries = nextChunk(request, selection, selection.nextOffset > fromOffset);
             if (entries.isEmpty()) {
                 selection.nextOffset = compacted ? maxOffset : selection.nextOffset;
                 break;
@@ -123,6 +129,25 @@ final class QueueScanner {
                 minOffset,
                 end,
                 selection.scannedTo);
+    }
+
+    /** Returns the next entries. A pull that has made progress ends before a block of the archive that is not at hand. */
+    private List<QueueEntry> nextChunk(PullRequest request, Selection selection, boolean hasProgress) {
+        try {
+            return view.read(request.topic(), request.queueId(), selection.nextOffset, selection.chunkEntries());
+        } catch (RefusedException e) {
+            if (!hasProgress || view.isCompacted(request.topic())) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /** Returns whether reading at an offset may need the archive. */
+    boolean mayBeArchived(PullRequest request, long offset) {
+        return offset < view.firstInLog(request.topic(), request.queueId())
+                && !view.isCompacted(request.topic())
+                && offset >= view.minOffset(request.topic(), request.queueId());
     }
 
     /**

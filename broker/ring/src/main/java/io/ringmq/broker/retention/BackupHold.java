@@ -1,7 +1,7 @@
 package io.ringmq.broker.retention;
 
 /**
- * The part of a log that retention keeps for the backup.
+ * The part of a log that retention keeps for the backup or the archive.
  *
  * @param fromOffset the physical offset from which the log has not been uploaded
  * @param allowsGaps whether forced cleaning may delete it all the same
@@ -9,4 +9,12 @@ package io.ringmq.broker.retention;
 public record BackupHold(long fromOffset, boolean allowsGaps) {
     /** The hold of a ring without a backup. */
     public static final BackupHold NONE = new BackupHold(Long.MAX_VALUE, false);
+
+    /** Returns the hold that satisfies this one and another. */
+    public BackupHold and(BackupHold other) {
+        if (fromOffset == NONE.fromOffset || other.fromOffset == NONE.fromOffset) {
+            return fromOffset < other.fromOffset ? this : other;
+        }
+        return new BackupHold(Math.min(fromOffset, other.fromOffset), allowsGaps && other.allowsGaps);
+    }
 }

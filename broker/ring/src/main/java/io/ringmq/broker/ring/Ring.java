@@ -4,6 +4,7 @@ import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.access.SystemNameGuard;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.Retirement;
+import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.call.ClientEndpoint;
@@ -15,6 +16,7 @@ import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.pull.ZoneReplicas;
 import io.ringmq.broker.registration.NotifyingCandidacy;
 import io.ringmq.broker.registration.RingRegistration;
+import io.ringmq.broker.retention.BackupHold;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.ApplyListener;
@@ -315,6 +317,15 @@ public final class Ring implements AutoCloseable {
 
     public BackupFeature backup() {
         return features.backup();
+    }
+
+    public ArchiveFeature archive() {
+        return features.archive();
+    }
+
+    /** Returns the part of the log that retention must keep until it is backed up and archived. */
+    public BackupHold uploadHold() {
+        return backup().hold().and(archive().hold());
     }
 
     public Budgets budgets() {

@@ -7,6 +7,7 @@ import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.BrokerFeature;
 import io.ringmq.broker.admin.OperatorFeature;
+import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.budget.Capacity;
@@ -116,6 +117,7 @@ final class RingFeatures {
     private final RingServices ring;
     private final StepOperation steps;
     private final BackupFeature backup;
+    private final ArchiveFeature archive;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToNotify;
 
@@ -168,7 +170,8 @@ final class RingFeatures {
         transactions = makeTransactions(rowBudget);
         replicasToNotify = forwarder.isBehindOneAddress() ? null : otherReplicas();
         backup = new BackupFeature(group, view, proposals, runtime);
-        all = new ArrayList<>(List.of(makeClock(), backup));
+        archive = new ArchiveFeature(ring, settings.retention());
+        all = new ArrayList<>(List.of(makeClock(), backup, archive));
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));
         ReplyFeature replies = makeReplies();
@@ -335,7 +338,8 @@ final class RingFeatures {
                 versions,
                 routes,
                 membership.consumers()::subscribing,
-                commits::flush));
+                commits::flush,
+                archive.policy()));
         all.add(new GroupConfigFeature(proposals, view, topics.creations(), versions, routes));
         all.add(new GroupExpiry(
                 proposals,
@@ -367,7 +371,7 @@ final class RingFeatures {
                 membership.consumers(),
                 this::counts,
                 settings.effective()));
-        all.add(new OperatorFeature(ring, verification, leader, admin, backup));
+        all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive));
     }
 
     /** Returns the handlers of all features. */
@@ -395,6 +399,10 @@ final class RingFeatures {
     /** Returns the operation that commits steps on the leader. */
     StepOperation steps() {
         return steps;
+    }
+
+    ArchiveFeature archive() {
+        return archive;
     }
 
     BackupFeature backup() {
@@ -428,6 +436,7 @@ final class RingFeatures {
                 parts.rows().view(),
                 budgets(),
                 ring.throttle(),
-                backup);
+                backup,
+                archive);
     }
 }

@@ -78,7 +78,7 @@ public record RingParts(
         DeduplicationState sent = DeduplicationState.load(store, shared);
         IdempotentProducers producers = IdempotentProducers.load(store);
         RowStore rows = RowStore.load(store, shared);
-        shared.setRowSource(new RowEntries(rows.view()));
+        shared.queues().setRowSource(new RowEntries(rows.view()));
         StepApplier steps = new StepApplier(shared, rows, producers, pops);
         DeletionNotifier deletions = new DeletionNotifier();
         List<StatePart> features = List.of(
@@ -94,6 +94,7 @@ public record RingParts(
                 quotas,
                 rows,
                 steps,
+                shared.archive(),
                 deletions);
         return new RingParts(
                 new RingState(store, shared, features, listener),

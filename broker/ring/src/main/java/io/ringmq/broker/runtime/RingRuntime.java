@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param nameservers the nameservers that the ring registers with
  * @param peers the client ports of the other replicas
  * @param backup where the ring is backed up, or null
+ * @param archive where the ring archives its topics, or null
  */
 public record RingRuntime(
         Clock clock,
@@ -42,7 +43,8 @@ public record RingRuntime(
         Capacity capacity,
         Nameservers nameservers,
         Peers peers,
-        @Nullable BackupTarget backup) {
+        @Nullable BackupTarget backup,
+        @Nullable ArchiveTarget archive) {
     /**
      * Returns a monotonic clock for durations and timeouts. Use {@code clock} for timestamps that are reported to
      * others.

@@ -5,7 +5,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.state.ApplyResult.DuplicateSend;
 import io.ringmq.broker.state.ApplyResult.Rejected;
 import io.ringmq.broker.state.ProducerId;
-import io.ringmq.broker.state.QueueView;
+import io.ringmq.broker.state.QueueStore;
 import io.ringmq.broker.state.Records;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.TopicNames;
@@ -36,7 +36,7 @@ public final class SendDeduplication {
      */
     private static final int MAX_ID_CHARS = 255;
 
-    private final QueueView queues;
+    private final QueueStore queues;
     private final Clock clock;
 
     /**
@@ -44,7 +44,7 @@ public final class SendDeduplication {
      *
      * @param queues locates the messages of a batch that was stored earlier
      */
-    SendDeduplication(QueueView queues, Clock clock) {
+    SendDeduplication(QueueStore queues, Clock clock) {
         this.queues = queues;
         this.clock = clock;
     }
@@ -119,7 +119,7 @@ public final class SendDeduplication {
         if (sent.messages() == 1 && sent.physicalOffset() >= 0) {
             return List.of(MessageIds.encode(idPrefix, sent.physicalOffset()));
         }
-        return queues.read(topic, sent.queueId(), sent.queueOffset(), sent.messages()).stream()
+        return queues.readFromLog(topic, sent.queueId(), sent.queueOffset(), sent.messages()).stream()
                 .map(QueueEntry::physicalOffset)
                 .map(offset -> MessageIds.encode(idPrefix, offset))
                 .toList();

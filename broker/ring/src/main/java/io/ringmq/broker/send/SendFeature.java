@@ -70,7 +70,7 @@ public final class SendFeature implements Feature {
         creations = topics.creations();
         forwarder = ring.forwarder();
         throttle = ring.throttle();
-        SendDeduplication deduplication = new SendDeduplication(view, proposals.clock());
+        SendDeduplication deduplication = new SendDeduplication(ring.view().queues(), proposals.clock());
         this.limits = () -> limits.changedBy(view.changedSettings())
                 .within(view.featureLevel(), ring.group().log().segmentBytes());
         IncomingMessageFactory incoming = new IncomingMessageFactory(

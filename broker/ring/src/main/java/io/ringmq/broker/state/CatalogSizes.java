@@ -1,6 +1,7 @@
 package io.ringmq.broker.state;
 
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,6 +66,9 @@ public final class CatalogSizes {
         for (Map.Entry<String, String> attribute : topic.attributes().entrySet()) {
             bytes += ATTRIBUTE_BYTES
                     + 2L * (attribute.getKey().length() + attribute.getValue().length());
+        }
+        if (topic.attributes().containsKey(TopicRetention.ATTRIBUTE)) {
+            bytes += RetainedTopic.BYTES + (long) RetainedTopic.QUEUE_BYTES * reservedQueues(topic);
         }
         return bytes + Math.max(allocatedBytes, (long) QUEUE_BYTES * reservedQueues(topic));
     }

@@ -15,7 +15,7 @@ public interface CompactedView extends CatalogView, QueueView {
         return config != null && config.compacted();
     }
 
-    /** Returns the offset of the oldest message in this node's log, or the max offset if there is none. */
+    /** Returns the offset of the oldest message in this node's log that has not expired, or the max offset if there is none. */
     default long firstInLog(String topic, int queueId) {
         return minOffset(topic, queueId);
     }

@@ -129,11 +129,14 @@ final class CoreRecordApplier implements StatePart {
 
     private ApplyResult putTopic(StateBatch batch, AppliedRecord record, boolean compacted) {
         Records.PutTopic put = Records.decodePutTopic(record.payload());
-        boolean isNew = catalog.find(put.config().name()) == null;
+        TopicConfig before = catalog.topic(put.config().name());
         boolean changed = catalog.putTopic(batch, put.config().withCompacted(compacted), put.onlyIfAbsent());
         Topic topic = catalog.find(put.config().name());
-        if (isNew && topic != null) {
+        if (before == null && topic != null) {
             shared.history().created(batch, topic, record.payloadOffset());
+        }
+        if (changed && topic != null && shared.featureLevel() >= FeatureLevel.LEVEL_4) {
+            shared.archive().topicPut(batch, topic, before, record.payloadOffset());
         }
         return new Applied(changed);
     }

@@ -120,7 +120,10 @@ public final class ExpiredProgress {
             return offset;
         }
         String name = topic.config().name();
-        return position == 0 ? queues.minOffset(name, queueId) : queues.firstFrom(name, queueId, position);
+        long first = position == 0 ? 0 : queues.firstFrom(name, queueId, position);
+        // The position may lie in the archive. The group then receives messages again rather than skipping any.
+        boolean mayBeArchived = topic.retained() != null && first == queues.firstInLog(name, queueId);
+        return position == 0 || mayBeArchived ? queues.minOffset(name, queueId) : first;
     }
 
     /**

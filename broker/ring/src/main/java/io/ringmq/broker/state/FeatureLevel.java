@@ -28,7 +28,7 @@ public final class FeatureLevel implements StatePart {
     public static final int LEVEL_3 = 3;
 
     /**
-     * The level that adds the ring's incarnation and clock, epochs of progress, quotas, and the budget for waiting messages.
+     * The level that adds the ring's incarnation and clock, epochs of progress, quotas, retention by topic, and the budget for waiting messages.
      */
     public static final int LEVEL_4 = 4;
 

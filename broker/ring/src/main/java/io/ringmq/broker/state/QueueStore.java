@@ -15,15 +15,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The queues of all topics. Their end offsets are in memory and their messages in the index. A queue starts at the
  * first message that is still in this node's log. That start is the only value here that is not determined by the log's
- * entries, so applying a record never uses it. {@link CompactedQueues} reads the rows before it.
+ * entries, so applying a record never uses it. {@link CompactedQueues} reads the rows before it, and {@link ArchivedQueue} the archived messages.
  */
-final class QueueStore implements QueueView {
+public final class QueueStore implements QueueView {
 
     /** The maximum number of lists that are pooled for the next entry. */
     private static final int MAX_SPARE_LISTS = 64;
@@ -33,7 +35,10 @@ final class QueueStore implements QueueView {
 
     private final CatalogState catalog;
     private final QueueIndex index;
+    private final ArchiveIndex archive;
+    private volatile @Nullable BlockSource blocks;
     private volatile LongSupplier logStart = () -> 0;
+    private volatile LongSupplier searchClock = () -> Long.MAX_VALUE;
     private volatile @Nullable CompactedQueues compacted;
     /**
      * The queues that received messages in the entry that is being applied. There are at most as many as the entry has
@@ -45,12 +50,13 @@ final class QueueStore implements QueueView {
 
     private final Deque<List<IndexedMessage>> spareLists = new ArrayDeque<>();
 
-    private QueueStore(CatalogState catalog, QueueIndex index) {
+    private QueueStore(CatalogState catalog, QueueIndex index, ArchiveIndex archive) {
+        this.archive = archive;
         this.catalog = catalog;
         this.index = index;
     }
 
-    static QueueStore load(StateStore store, CatalogState catalog) {
+    static QueueStore load(StateStore store, CatalogState catalog, ArchiveIndex archive) {
         Map<Integer, Topic> topics = new HashMap<>();
         catalog.forEachTopic(topic -> topics.put(topic.id(), topic));
         QueueIndex index = new QueueIndex(store);
@@ -61,7 +67,7 @@ final class QueueStore implements QueueView {
             }
             topic.queue(queueId).restore(endOffset);
         });
-        return new QueueStore(catalog, index);
+        return new QueueStore(catalog, index, archive);
     }
 
     /** Appends a message to a queue and returns its offset. */
@@ -113,9 +119,24 @@ final class QueueStore implements QueueView {
         logStart = physicalOffset;
     }
 
-    /** Sets the source from which the rows of compacted topics are read. */
-    void setRowSource(RowSource rows) {
+    /** Sets the source from which the rows of compacted topics are read. Must be called before any read. */
+    public void setRowSource(RowSource rows) {
         compacted = new CompactedQueues(index, rows, this::firstInLog);
+    }
+
+    /** Sets the source of archived messages. Until it is set, queues start in the log. */
+    public void setBlockSource(BlockSource source) {
+        blocks = source;
+    }
+
+    /** Returns the part of a queue that is only in the archive, or null if the queue has no blocks. An empty part is returned too, because retention may delete from the log during the query. */
+    private @Nullable ArchivedQueue archived(@Nullable StoredQueue queue) {
+        RetainedTopic topic = queue == null ? null : queue.topic().retained();
+        BlockSource source = blocks;
+        if (queue == null || topic == null || source == null || !topic.hasBlocks(queue.queueId())) {
+            return null;
+        }
+        return new ArchivedQueue(archive, source, topic, queue.queueId(), firstInLog(queue));
     }
 
     private CompactedQueues compacted() {
@@ -123,7 +144,8 @@ final class QueueStore implements QueueView {
     }
 
     void setSearchClock(Clock clock) {
-        index.setClock(clock::millis);
+        searchClock = clock::millis;
+        index.setClock(searchClock);
     }
 
     /** Deletes the index records of messages that are no longer in the log; see {@link QueueIndex#trim}. */
@@ -137,7 +159,31 @@ final class QueueStore implements QueueView {
         if (queue == null) {
             return 0;
         }
+        ArchivedQueue archived = archived(queue);
+        if (archived != null) {
+            return archived.minOffset();
+        }
         return queue.isCompacted() ? compacted().minOffset(queue) : firstInLog(queue);
+    }
+
+    @Override
+    public long firstReadable(String topic, int queueId, long offset) {
+        ArchivedQueue archived = archived(find(topic, queueId));
+        return archived == null
+                ? QueueView.super.firstReadable(topic, queueId, offset)
+                : archived.firstReadable(offset);
+    }
+
+    @Override
+    public OptionalLong storeTimeMs(String topic, int queueId, long offset) {
+        ArchivedQueue archived = archived(find(topic, queueId));
+        if (archived == null || offset < archived.minOffset()) {
+            return QueueView.super.storeTimeMs(topic, queueId, offset);
+        }
+        OptionalLong estimate = archived.storeTimeMs(offset);
+        return estimate.isPresent()
+                ? estimate
+                : QueueView.super.storeTimeMs(topic, queueId, Math.max(offset, archived.firstInLog()));
     }
 
     long firstInLog(String topic, int queueId) {
@@ -156,7 +202,7 @@ final class QueueStore implements QueueView {
     }
 
     /**
-     * Returns the first offset that is in the log. The value is cached, and searched again by position after the log's
+     * Returns the first offset that is in the log and has not expired. The value is cached, and searched again by position after the log's
      * start has moved.
      */
     private long firstInLog(StoredQueue queue) {
@@ -168,7 +214,8 @@ final class QueueStore implements QueueView {
             known = new StoredQueue.Start(physicalOffset, first);
             queue.setStart(known);
         }
-        return known.minOffset();
+        RetainedTopic retained = queue.topic().retained();
+        return retained == null ? known.minOffset() : Math.max(known.minOffset(), retained.start(queue.queueId()));
     }
 
     /** Returns the offset that separates the messages of a queue before a log position from the rest. */
@@ -183,6 +230,49 @@ final class QueueStore implements QueueView {
                 : found;
     }
 
+    /** Like {@link SharedState#firstFrom}, but also searches the archive, which may throw; see {@link BlockSource}. */
+    public long searchPosition(String topic, int queueId, long physicalOffset) {
+        ArchivedQueue archived = isBeforeLogStart(physicalOffset) ? archived(find(topic, queueId)) : null;
+        return archived == null ? firstFrom(topic, queueId, physicalOffset) : archived.firstFrom(physicalOffset);
+    }
+
+    /** Returns the archived message that was at a physical offset, or null. This may fetch a block of each queue. */
+    public @Nullable QueueEntry archivedAt(String topic, long physicalOffset) {
+        for (int queueId : usedQueues(topic)) {
+            ArchivedQueue archived = archived(find(topic, queueId));
+            QueueEntry found = archived == null ? null : archived.at(physicalOffset);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the physical offset of the message at an offset, or of the next one in a gap, or -1. */
+    public long positionFrom(String topic, int queueId, long offset) {
+        ArchivedQueue archived = archived(find(topic, queueId));
+        long from = offset;
+        if (archived != null && offset >= archived.minOffset()) {
+            long position = archived.positionFrom(offset);
+            if (position >= 0) {
+                return position;
+            }
+            from = Math.max(offset, archived.firstInLog());
+        }
+        List<QueueEntry> entries = read(topic, queueId, from, 1);
+        return entries.isEmpty() ? -1 : entries.get(0).physicalOffset();
+    }
+
+    /** Returns the physical offset of the last message before an offset, or -1. */
+    public long positionBefore(String topic, int queueId, long offset) {
+        ArchivedQueue archived = archived(find(topic, queueId));
+        if (archived != null && offset <= archived.firstInLog()) {
+            return archived.positionBefore(offset);
+        }
+        QueueEntry last = lastBefore(topic, queueId, offset);
+        return last == null ? -1 : last.physicalOffset();
+    }
+
     private boolean isBeforeLogStart(long physicalOffset) {
         return physicalOffset < logStart.getAsLong();
     }
@@ -193,6 +283,10 @@ final class QueueStore implements QueueView {
         StoredQueue queue = find(topic, queueId);
         if (queue != null && queue.isCompacted()) {
             return offset > 0 ? compacted().lastBefore(queue, offset) : null;
+        }
+        ArchivedQueue archived = archived(queue);
+        if (archived != null && offset <= archived.firstInLog()) {
+            return archived.lastBefore(offset);
         }
         List<QueueEntry> entries = read(topic, queueId, offset - 1, 1);
         return entries.isEmpty() ? null : entries.get(0);
@@ -253,9 +347,24 @@ final class QueueStore implements QueueView {
         if (queue.isCompacted()) {
             return compacted().read(queue, fromOffset, maxEntries);
         }
+        List<QueueEntry> logged = readFromLog(queue, fromOffset, maxEntries);
+        ArchivedQueue archived = logged.isEmpty() ? archived(queue) : null;
+        return archived == null ? logged : archived.read(fromOffset, maxEntries);
+    }
+
+    /** Like {@link #read}, but treats a message that is only in the archive as deleted, and so never throws. */
+    public List<QueueEntry> readFromLog(String topic, int queueId, long fromOffset, int maxEntries) {
+        StoredQueue queue = find(topic, queueId);
+        if (queue == null || queue.isCompacted()) {
+            return read(topic, queueId, fromOffset, maxEntries);
+        }
+        return fromOffset >= queue.maxOffset() ? List.of() : readFromLog(queue, fromOffset, maxEntries);
+    }
+
+    private List<QueueEntry> readFromLog(StoredQueue queue, long fromOffset, int maxEntries) {
         return fromOffset < firstInLog(queue)
                 ? List.of()
-                : index.read(queue.topic().id(), queueId, fromOffset, maxEntries);
+                : index.read(queue.topic().id(), queue.queueId(), fromOffset, maxEntries);
     }
 
     @Override
@@ -264,9 +373,60 @@ final class QueueStore implements QueueView {
         if (queue == null) {
             return 0;
         }
+        ArchivedQueue archived = archived(queue);
+        if (archived != null) {
+            if (boundary == Boundary.LOWER) {
+                return firstSince(queue, archived, timestampMs);
+            }
+            long after =
+                    timestampMs == Long.MAX_VALUE ? queue.maxOffset() : firstSince(queue, archived, timestampMs + 1);
+            return Math.max(archived.minOffset(), after - 1);
+        }
         return queue.isCompacted()
                 ? compacted().offsetByTimestamp(queue, timestampMs, boundary)
                 : index.searchByTimestamp(
                         queue.topic().id(), queueId, firstInLog(queue), queue.maxOffset(), timestampMs, boundary);
+    }
+
+    private long firstSince(StoredQueue queue, ArchivedQueue archived, long timestampMs) {
+        long found = searchBlocksAndLog(queue, archived, timestampMs);
+        return found < archived.firstInLog() ? archived.firstSince(found, timestampMs) : found;
+    }
+
+    /** Searches by time without a fetch, by treating the messages of a block as stored together with its last. */
+    private long searchBlocksAndLog(StoredQueue queue, ArchivedQueue archived, long timestampMs) {
+        LongUnaryOperator storedMs = offset -> {
+            List<QueueEntry> logged = readFromLog(queue, offset, 1);
+            if (!logged.isEmpty()) {
+                return logged.get(0).storeTimestampMs();
+            }
+            long blockMs = archived.endOfBlockMs(offset);
+            // The offsets of a gap before the log count as stored with the last archived message.
+            return blockMs == Long.MAX_VALUE ? archived.endOfArchiveMs() : blockMs;
+        };
+        return index.searchByTimestamp(storedMs, archived.minOffset(), queue.maxOffset(), timestampMs, Boundary.LOWER);
+    }
+
+    /**
+     * Returns the first remaining offset of a queue that was not stored before a time.
+     * It fetches nothing, so it passes archived messages only as whole blocks.
+     */
+    public long firstUnexpired(String topic, int queueId, long cutoffMs) {
+        StoredQueue queue = find(topic, queueId);
+        long min = minOffset(topic, queueId);
+        if (queue == null || min >= queue.maxOffset()) {
+            return min;
+        }
+        ArchivedQueue archived = archived(queue);
+        long firstMs = archived != null && min < archived.firstInLog()
+                ? archived.endOfBlockMs(min)
+                : storeTimeMs(topic, queueId, min).orElse(cutoffMs);
+        // A time in the future is wrong, and the search judges it by the messages that follow.
+        if (firstMs >= cutoffMs && firstMs <= searchClock.getAsLong()) {
+            return min;
+        }
+        return archived != null
+                ? searchBlocksAndLog(queue, archived, cutoffMs)
+                : offsetByTimestamp(topic, queueId, cutoffMs, Boundary.LOWER);
     }
 }

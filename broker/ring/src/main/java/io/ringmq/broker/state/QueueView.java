@@ -9,11 +9,17 @@ import java.util.OptionalLong;
 public interface QueueView {
 
     /**
-     * Returns the offset of the oldest message in this node's log, or the max offset if there is none. For a compacted
-     * queue, returns the offset of its first row if that is older. The value never decreases, and may differ between
-     * replicas.
+     * Returns the offset of the oldest message in this node's log or in the archive, or the max offset if there is none. For a compacted queue, returns the offset of its first row if that is older. The value may differ between replicas, and decreases only if the leader archives messages that this replica had deleted.
      */
     long minOffset(String topic, int queueId);
+
+    /**
+     * Returns the first offset from the given one that retention has not removed. That is the min offset or the given
+     * one, unless the offset is in a gap of the queue's archive.
+     */
+    default long firstReadable(String topic, int queueId, long offset) {
+        return Math.max(offset, minOffset(topic, queueId));
+    }
 
     /** Returns the offset after the last message, or 0 for a queue that never had one. */
     long maxOffset(String topic, int queueId);
@@ -27,6 +33,8 @@ public interface QueueView {
     /**
      * Returns the messages from an offset on. Only a {@linkplain CompactedView compacted} queue has gaps. For such a
      * queue, the first result may lie after {@code fromOffset}, and fewer messages may be returned than exist.
+     *
+     * <p>Archived messages come one block at a time. Reading them may throw; see {@link BlockSource}.
      *
      * @param maxEntries the maximum number of entries to return, at least 1
      * @return an empty list if the message at {@code fromOffset} was deleted or does not exist yet; for a compacted

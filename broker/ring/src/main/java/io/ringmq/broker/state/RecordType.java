@@ -171,6 +171,18 @@ public final class RecordType {
     /** Creates, changes or deletes a quota; see {@code Quota}. */
     public static final byte SET_QUOTA = 110;
 
+    /** Hides messages that have outlasted their topic's retention. See {@link ArchiveCommand} for this type and the next three. */
+    public static final byte EXPIRE_MESSAGES = 120;
+
+    /** Adds an uploaded pack to the archive of a topic. */
+    public static final byte ADD_PACK = 121;
+
+    /** Sets the part of the log that replicas keep until it is archived. */
+    public static final byte HOLD_LOG = 122;
+
+    /** Lets the leader delete expired packs and orphans from the store. */
+    public static final byte RELEASE_PACKS = 123;
+
     /** The position of the message in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -199,6 +211,7 @@ public final class RecordType {
             case RAISE_INCARNATION, RAISE_VERSIONS, STEP_WITH_EPOCHS -> FeatureLevel.LEVEL_4;
             case RING_TIME, SET_QUOTA -> FeatureLevel.LEVEL_4;
             case HOLD_ROWS, RELEASE_ROWS, FENCE_RETRIES -> FeatureLevel.LEVEL_4;
+            case EXPIRE_MESSAGES, ADD_PACK, HOLD_LOG, RELEASE_PACKS -> FeatureLevel.LEVEL_4;
             default -> FeatureLevel.LATEST;
         };
     }

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -48,6 +49,7 @@ public final class SharedState implements RingView {
     private final RetryFences fences;
     private final CatalogSizes sizes;
     private final KeyIndex keys;
+    private final ArchiveState archive;
     private volatile LongSupplier logStart = () -> 0;
     private volatile PopProgress.Source pops = (group, topic, queueId) -> null;
     private volatile ConsumptionListener consumption = ConsumptionListener.NONE;
@@ -63,7 +65,8 @@ public final class SharedState implements RingView {
         this.level = FeatureLevel.load(store);
         this.time = RingTime.load(store);
         this.catalog = CatalogState.load(store);
-        this.queues = QueueStore.load(store, catalog);
+        this.archive = new ArchiveState(store, catalog, time);
+        this.queues = QueueStore.load(store, catalog, archive.index());
         this.idle = IdleGroups.load(store);
         Epochs epochs = new Epochs(store, level);
         this.offsets = CommittedOffsets.load(store, catalog, idle, epochs);
@@ -95,7 +98,11 @@ public final class SharedState implements RingView {
         return catalog;
     }
 
-    QueueStore queues() {
+    public ArchiveState archive() {
+        return archive;
+    }
+
+    public QueueStore queues() {
         return queues;
     }
 
@@ -182,22 +189,8 @@ public final class SharedState implements RingView {
 
     /** Returns why a message cannot be appended to its queue, or null if it can. */
     public @Nullable Rejected refusal(StoredMessageFields message) {
-        return refusal(catalog.find(message.topic()), message);
-    }
-
-    private static @Nullable Rejected refusal(@Nullable Topic topic, StoredMessageFields message) {
-        if (topic == null) {
-            return unknownTopic(message.topic());
-        }
-        if (!topic.hasQueue(message.queueId())) {
-            return new Rejected(
-                    Reason.UNKNOWN_QUEUE, "topic " + message.topic() + " has no queue " + message.queueId());
-        }
-        String keyError =
-                topic.compacted() ? Compaction.keyError(message.properties().keysText()) : null;
-        return keyError == null
-                ? null
-                : new Rejected(Reason.ILLEGAL_KEY, "topic " + message.topic() + " is compacted: " + keyError);
+        Topic topic = catalog.find(message.topic());
+        return topic == null ? unknownTopic(message.topic()) : topic.refusal(message);
     }
 
     /** Returns the result of a record whose topic does not exist. */
@@ -217,7 +210,7 @@ public final class SharedState implements RingView {
             StoredMessageFields message,
             ByteBuffer payload,
             long physicalOffset) {
-        Rejected refusal = refusal(topic, message);
+        Rejected refusal = topic == null ? null : topic.refusal(message);
         if (topic == null || refusal != null) {
             return refusal == null ? unknownTopic(message.topic()) : refusal;
         }
@@ -363,6 +356,16 @@ public final class SharedState implements RingView {
     }
 
     @Override
+    public long firstReadable(String topic, int queueId, long offset) {
+        return queues.firstReadable(topic, queueId, offset);
+    }
+
+    @Override
+    public OptionalLong storeTimeMs(String topic, int queueId, long offset) {
+        return queues.storeTimeMs(topic, queueId, offset);
+    }
+
+    @Override
     public long maxOffset(String topic, int queueId) {
         return queues.maxOffset(topic, queueId);
     }
@@ -380,11 +383,6 @@ public final class SharedState implements RingView {
     @Override
     public long offsetByTimestamp(String topic, int queueId, long timestampMs, Boundary boundary) {
         return queues.offsetByTimestamp(topic, queueId, timestampMs, boundary);
-    }
-
-    /** Sets the source from which the rows of compacted topics are read. Must be called before any read. */
-    public void setRowSource(RowSource rows) {
-        queues.setRowSource(rows);
     }
 
     /** Returns the offset after the messages of a queue that precede a log position. Thread-safe. */

@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
  *  SENT         see DeduplicationState
  *  PRODUCERS    see IdempotentProducers, also for its keys in META
  *  ROW_KEYS, ROWS  see RowKeys
+ *  ARCHIVE      see ArchiveIndex
  * </pre>
  *
  * <p>Topic ids are never reused, so leftover data of a deleted topic cannot be mistaken for that of a new one.

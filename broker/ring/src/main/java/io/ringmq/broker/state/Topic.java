@@ -18,6 +18,7 @@ public final class Topic {
     private volatile TopicConfig config;
     private volatile boolean deleted;
     private volatile TableVersions versions = TableVersions.PLAIN;
+    private volatile @Nullable RetainedTopic retained;
     /** The queues that have or had messages, in pages. Both levels of the array are copy-on-write. */
     private volatile @Nullable StoredQueue[][] pages = NO_PAGES;
 
@@ -68,6 +69,30 @@ public final class Topic {
 
     void setVersions(TableVersions newVersions) {
         versions = newVersions;
+    }
+
+    /** Returns the topic's own retention and its archive, or null if it never had one. */
+    @Nullable
+    RetainedTopic retained() {
+        return retained;
+    }
+
+    void setRetained(RetainedTopic newRetained) {
+        retained = newRetained;
+    }
+
+    /** Returns why a message cannot be appended to its queue, or null if it can. */
+    ApplyResult.@Nullable Rejected refusal(StoredMessageFields message) {
+        if (!hasQueue(message.queueId())) {
+            return new ApplyResult.Rejected(
+                    ApplyResult.Reason.UNKNOWN_QUEUE,
+                    "topic " + message.topic() + " has no queue " + message.queueId());
+        }
+        String keyError = compacted() ? Compaction.keyError(message.properties().keysText()) : null;
+        return keyError == null
+                ? null
+                : new ApplyResult.Rejected(
+                        ApplyResult.Reason.ILLEGAL_KEY, "topic " + message.topic() + " is compacted: " + keyError);
     }
 
     boolean deleted() {

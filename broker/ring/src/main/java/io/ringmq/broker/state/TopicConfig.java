@@ -93,6 +93,12 @@ public record TopicConfig(
                 name, readQueues, writeQueues, permission, filterType, sysFlag, order, attributes, isCompacted);
     }
 
+    /** Returns a copy with other attributes. */
+    public TopicConfig withAttributes(Map<String, String> changed) {
+        return new TopicConfig(
+                name, readQueues, writeQueues, permission, filterType, sysFlag, order, changed, compacted);
+    }
+
     /**
      * Returns this configuration as an update of an existing topic. An update cannot change whether the topic is
      * compacted, nor the queues of a compacted topic.

@@ -1,5 +1,6 @@
 package io.ringmq.broker.topic;
 
+import io.ringmq.broker.archive.RetentionPolicy;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.Feature;
@@ -15,11 +16,13 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
 import io.ringmq.remoting.body.TopicBodies.TopicList;
 import io.ringmq.remoting.cluster.MoveEpoch;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -49,6 +52,7 @@ public final class TopicFeature implements Feature {
     private final CreationPolicy creations;
     private final TopicTable table;
     private final RouteAnnouncer routes;
+    private final RetentionPolicy retention;
     private final Function<String, Set<String>> subscribers;
     private final Runnable flushOffsets;
 
@@ -65,7 +69,9 @@ public final class TopicFeature implements Feature {
             TopicTable table,
             RouteAnnouncer routes,
             Function<String, Set<String>> subscribers,
-            Runnable flushOffsets) {
+            Runnable flushOffsets,
+            RetentionPolicy retention) {
+        this.retention = retention;
         this.proposals = proposals;
         this.view = view;
         this.creations = creations;
@@ -94,10 +100,17 @@ public final class TopicFeature implements Feature {
      */
     private void put(Command request, Responder responder) {
         CreateTopicHeader header = CreateTopicHeader.parse(request);
-        TopicConfig config = TopicChecks.validate(header, view.topic(header.topic()));
+        TopicConfig requested = TopicChecks.validate(header, view.topic(header.topic()));
+        TopicConfig config = retention.validate(
+                TopicRules.keepsAliasesIgnored(header) ? requested : retention.translateAliases(requested));
         List<ProposedRecord> records = new ArrayList<>(versionsFromOtherRings(request, config));
         records.addAll(creations.topic(config, Cause.OPERATOR, Caller.ofAdmitted(request)));
-        propose(request, responder, records);
+        Command done = request.reply(ResponseCode.SUCCESS, null);
+        Command response = config.attributes().containsKey(TopicRetention.ATTRIBUTE)
+                ? done.withField(TopicRules.KNOWS_RETENTION, "true")
+                : done;
+        ProposalHandlers.propose(
+                proposals, request, new RouteAnnouncingResponder(responder, routes), records, results -> response);
     }
 
     /**
@@ -119,14 +132,17 @@ public final class TopicFeature implements Feature {
     /**
      * Handles UPDATE_AND_CREATE_TOPIC_LIST (18). The entire list is validated first, and nothing changes if any item is
      * invalid.
+     * Lists copy topics between brokers, so the aliases of a retention are stored without effect.
      */
     private void putList(Command request, Responder responder) {
         MoveEpoch.check(request, view.changedSettings());
         List<ProposedRecord> records = new ArrayList<>();
         TopicChecks.requireBounded(TopicConfigList.decode(request.body()).topics())
                 .forEach(topic -> {
-                    records.addAll(
-                            creations.topic(TopicChecks.validate(topic), Cause.OPERATOR, Caller.ofAdmitted(request)));
+                    records.addAll(creations.topic(
+                            retention.validate(TopicChecks.validate(topic)),
+                            Cause.OPERATOR,
+                            Caller.ofAdmitted(request)));
                     TopicChecks.requireFits(records);
                 });
         propose(request, responder, records);

@@ -43,7 +43,8 @@ final class ReplicaDigest {
                 continue;
             }
             // A replica of an earlier release has no such part.
-            if (!family.isCreatedLazily() || FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_3) {
+            int level = family == Family.ARCHIVE ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
+            if (!family.isCreatedLazily() || FeatureLevel.storedIn(state) >= level) {
                 todo.add(new FamilyDigest(family, mark.fromOffset(), state));
             }
         }

@@ -160,7 +160,7 @@ class AdviceTest {
 
     /**
      * Two of the other budgets evict entries instead of refusing. RingGateTest covers the budget for users, which needs
-     * access control.
+     * access control, and TopicRetentionTest that of the archive, which refuses no request.
      */
     @Test
     void everyBudgetHasAScenario() {
@@ -168,7 +168,7 @@ class AdviceTest {
                 .map(Budget::name)
                 .filter(name -> !BUDGETS.contains(name))
                 .collect(Collectors.toSet());
-        assertEquals(Set.of("pending keys", "remembered sends", "idempotent producers"), others);
+        assertEquals(Set.of("pending keys", "remembered sends", "idempotent producers", "archive index"), others);
     }
 
     @Test

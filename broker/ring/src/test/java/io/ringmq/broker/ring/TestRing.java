@@ -12,6 +12,7 @@ import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.config.Zones;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.pull.PullLimits;
+import io.ringmq.broker.runtime.ArchiveTarget;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.FeatureLevel;
@@ -52,6 +53,7 @@ import io.ringmq.store.commitlog.CommitLogOptions;
 import io.ringmq.store.disk.MemoryDisk;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.state.MemoryStateStore;
+import io.ringmq.store.state.StateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -70,6 +72,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A ring of one replica without Raft, disk or network, on a clock that the test advances. Everything runs inline. */
@@ -184,7 +187,37 @@ public final class TestRing implements AutoCloseable {
         this(settings(IDENTITY, autoCreation, delayLevels), timer, files, control);
     }
 
+    /**
+     * Returns a ring that archives.
+     *
+     * @param state the state, which together with the files may be that of a closed ring
+     * @param archive creates the target from the ring's executor; null for a node without a store
+     */
+    public static TestRing archiving(
+            ManualTimer timer,
+            MemoryDisk files,
+            StateStore state,
+            @Nullable Function<Executor, ArchiveTarget> archive) {
+        return new TestRing(
+                settings(IDENTITY, new AutoCreation(true, 8, true), DelayLevels.standard()),
+                timer,
+                files,
+                null,
+                state,
+                archive);
+    }
+
     private TestRing(RingSettings settings, ManualTimer timer, MemoryDisk files, @Nullable AccessControl control) {
+        this(settings, timer, files, control, new MemoryStateStore(), null);
+    }
+
+    private TestRing(
+            RingSettings settings,
+            ManualTimer timer,
+            MemoryDisk files,
+            @Nullable AccessControl control,
+            StateStore state,
+            @Nullable Function<Executor, ArchiveTarget> archive) {
         this.timer = timer;
         this.files = files;
 
@@ -214,12 +247,13 @@ public final class TestRing implements AutoCloseable {
                         peers.disconnect(address);
                     }
                 },
-                null);
+                null,
+                archive == null ? null : archive.apply(worker));
         ring = Ring.open(
                 settings,
                 runtime,
                 new AdminAccess(ADMIN_KEY, node, control),
-                new MemoryStateStore(),
+                state,
                 applier -> new SoloRaftGroup("ring-0", openLog(files), applier));
         group = (SoloRaftGroup) ring.group();
     }

@@ -8,6 +8,7 @@ import io.ringmq.broker.state.ApplyResult.Skipped;
 import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.record.RecordFormat;
 import java.nio.ByteBuffer;
@@ -135,8 +136,12 @@ final class RandomLog {
     }
 
     private Command command() {
-        int kind = random.nextInt(130);
-        if (kind >= 120) {
+        int kind = random.nextInt(160);
+        if (kind >= 158) {
+            return plain(new FeatureLevel.Raise(FeatureLevel.LEVEL_4).toRecord(), (model, at) -> model.raiseLevel());
+        } else if (kind >= 130) {
+            return aboutRetention(kind);
+        } else if (kind >= 120) {
             return setQuota();
         } else if (kind < 50) {
             return message();
@@ -197,9 +202,11 @@ final class RandomLog {
     }
 
     private Command putTopic() {
-        TopicConfig config = TopicConfig.of(any(TOPICS), 1 + random.nextInt(QUEUES), random.nextInt(8));
+        String period = any(List.of("", "1h", "60m", "30d", "soon"));
+        TopicConfig config = TopicConfig.of(any(TOPICS), 1 + random.nextInt(QUEUES), random.nextInt(8))
+                .withAttributes(period.isEmpty() ? Map.of() : Map.of(TopicRetention.ATTRIBUTE, period));
         boolean onlyIfAbsent = random.nextBoolean();
-        return plain(Records.putTopic(config, onlyIfAbsent), (model, at) -> model.putTopic(config, onlyIfAbsent));
+        return plain(Records.putTopic(config, onlyIfAbsent), (model, at) -> model.putTopic(config, onlyIfAbsent, at));
     }
 
     private Command putGroup() {
@@ -246,6 +253,53 @@ final class RandomLog {
                 (model, at) -> model.condition(condition),
                 condition.guardedRecords(),
                 null);
+    }
+
+    /** Returns a record that fits the state before its entry, as a leader's does, and is sometimes of an earlier term. */
+    private Command aboutRetention(int kind) {
+        RingModel before = fold(Long.MAX_VALUE);
+        long entryTerm = term;
+        long claimed = random.nextInt(10) == 0 ? term - 1 : term;
+        if (kind < 133) {
+            var hold = new ArchiveCommand.HoldLog(claimed, before.retention.revision, 0, random.nextInt(10_000));
+            return plain(hold.toRecord(), (model, at) -> model.retention.hold(hold, entryTerm));
+        } else if (kind < 136) {
+            var release = new ArchiveCommand.ReleasePacks(claimed, before.retention.expired());
+            return plain(release.toRecord(), (model, at) -> model.retention.release(release, entryTerm));
+        }
+        String name = any(before.retention.topics.isEmpty() ? TOPICS : List.copyOf(before.retention.topics.keySet()));
+        RetentionModel.Retained topic = before.retention.topics.getOrDefault(name, new RetentionModel.Retained());
+        if (kind < 144) {
+            var start = new ArchiveCommand.QueueStart(random.nextInt(QUEUES), random.nextInt(4));
+            var expire = new ArchiveCommand.Expire(
+                    name, topic.revision, any(List.of(topic.start, topic.end)), List.of(start));
+            return plain(expire.toRecord(), (model, at) -> model.retention.expire(expire, model));
+        }
+        var add = new ArchiveCommand.AddPack(
+                claimed, name, new Pack(topic.id, topic.end, 100, random.nextLong()), blocks(before, name, topic));
+        return plain(add.toRecord(), (model, at) -> model.retention.add(add, entryTerm));
+    }
+
+    /** Returns a block for each queue that has unarchived messages. It may leave a gap. */
+    private List<Block> blocks(RingModel model, String name, RetentionModel.Retained topic) {
+        List<Block> blocks = new ArrayList<>();
+        for (int queueId = 0; queueId < QUEUES; queueId++) {
+            long first = topic.ends[queueId] + random.nextInt(4) / 3;
+            Block.Span span = new Block.Span(clockMs, clockMs - 2 + random.nextInt(5));
+            if (first < model.maxOffset(name, queueId)) {
+                blocks.add(new Block(
+                        queueId,
+                        first,
+                        model.maxOffset(name, queueId),
+                        topic.end.position() + queueId,
+                        1,
+                        2,
+                        random.nextInt(),
+                        span,
+                        span));
+            }
+        }
+        return blocks;
     }
 
     private Command aboutLocks(int kind) {

@@ -43,6 +43,8 @@ final class RingModel implements RingView, LockView {
     private final Map<List<Object>, Map<Rate, Long>> quotas = new HashMap<>();
 
     final LockModel locks = new LockModel();
+    final RetentionModel retention = new RetentionModel();
+    private int level = FeatureLevel.LEVEL_1;
     /** The former consumers of each deleted topic. */
     private final Map<String, List<String>> former = new HashMap<>();
 
@@ -122,13 +124,20 @@ final class RingModel implements RingView, LockView {
         resets.remove(new OffsetCommit(commit.group(), commit.topic(), commit.queueId(), 0));
     }
 
-    ApplyResult putTopic(TopicConfig config, boolean onlyIfAbsent) {
+    ApplyResult raiseLevel() {
+        boolean changed = level < FeatureLevel.LEVEL_4;
+        level = FeatureLevel.LEVEL_4;
+        return new Applied(changed);
+    }
+
+    ApplyResult putTopic(TopicConfig config, boolean onlyIfAbsent, long physicalOffset) {
         TopicConfig old = topics.get(config.name());
         if (config.equals(old) || (onlyIfAbsent && old != null)) {
             return new Applied(false);
         }
         topics.put(config.name(), config);
         former.remove(config.name());
+        retention.put(config, old, level, physicalOffset);
         topicVersion++;
         return new Applied(true);
     }
@@ -139,6 +148,7 @@ final class RingModel implements RingView, LockView {
         }
         topicVersion++;
         quotas.remove(List.of(Kind.TOPIC, topic));
+        retention.delete(topic);
         former.put(topic, groupsConsuming(topic).stream().sorted().toList());
         queues.keySet().removeIf(queue -> queue.topic().equals(topic));
         offsets.values()
@@ -207,7 +217,7 @@ final class RingModel implements RingView, LockView {
 
     @Override
     public int featureLevel() {
-        return FeatureLevel.LEVEL_1;
+        return level;
     }
 
     @Override
@@ -256,9 +266,11 @@ final class RingModel implements RingView, LockView {
 
     @Override
     public long minOffset(String topic, int queueId) {
-        return entries(topic, queueId).stream()
-                .filter(entry -> entry.physicalOffset() < logStart)
-                .count();
+        return Math.max(
+                retention.start(topic, queueId),
+                entries(topic, queueId).stream()
+                        .filter(entry -> entry.physicalOffset() < logStart)
+                        .count());
     }
 
     @Override

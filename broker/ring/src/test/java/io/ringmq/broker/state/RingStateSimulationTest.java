@@ -139,6 +139,9 @@ class RingStateSimulationTest {
             RingModel model = log.fold(state.shared().appliedIndex());
             model.logStartsAt(logStart.get());
             assertEquals(
+                    model.retention.describe(),
+                    RetentionModel.describe(state.shared().archive()));
+            assertEquals(
                     describe(model, model) + describeQuotas(model::quota),
                     describe(state.shared(), state.locks()) + describeQuotas(state.quotas()::find),
                     "state as of entry " + state.shared().appliedIndex());

@@ -13,9 +13,12 @@ import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.TopicSummary;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  ringmq topic create orders",
+            "  ringmq topic create orders --retention 1d",
             "  ringmq topic change orders --queues 16 --attribute deduplication=true",
             "  ringmq topic describe orders"
         })
@@ -90,6 +93,8 @@ public final class TopicCommand {
                             .with("name", name)
                             .with("compacted", admin.topics().isCompacted(name))
                             .with("messages", topic.summary().messages())
+                            .with("localBytes", topic.size().localBytes())
+                            .with("archivedBytes", topic.size().archivedBytes())
                             .with(
                                     "inPerSecond",
                                     ReportFormat.rate(topic.summary().inPerSecond()))
@@ -162,12 +167,17 @@ public final class TopicCommand {
             throws IOException {
         if (flags.isEmpty()) {
             throw CliException.usage(
-                    "there is nothing to change; give --queues, --write-queues, --access, --type or --attribute");
+                    "there is nothing to change; give --queues, --write-queues, --access, --type, --retention or --attribute");
         }
         TopicOptions options = flags.options();
         flags.warnOfUnknownAttributes(session.output());
         scope.run(session, admin -> {
-            long hidden = messagesHiddenBy(options, admin.topics().describe(name));
+            TopicDescription topic = admin.topics().describe(name);
+            if (expiresMessages(options, topic)) {
+                confirmation.confirm(
+                        session, "Remove the messages of topic " + name + " that are older than its new retention?");
+            }
+            long hidden = messagesHiddenBy(options, topic);
             if (hidden > 0) {
                 confirmation.confirm(
                         session,
@@ -178,6 +188,21 @@ public final class TopicCommand {
                     .done(
                             "Changed topic " + name + ": " + ReportFormat.byRing(settings) + ".",
                             new Fields().with("name", name).with("settings", table(settings)));
+        });
+    }
+
+    /** Returns whether a change of the retention may remove messages at once. */
+    private boolean expiresMessages(TopicOptions options, TopicDescription topic) {
+        return topic.queues().stream().anyMatch(queue -> {
+            TopicSettings before = Objects.requireNonNull(topic.settings().get(queue.ring()));
+            Optional<Duration> after = options.applyTo(before).retention();
+            Instant oldest = queue.firstAt();
+            if (oldest == null || after.equals(before.retention())) {
+                return false;
+            }
+            return after.map(period ->
+                            oldest.plus(period).isBefore(session.clock().instant()))
+                    .orElse(Objects.requireNonNullElse(topic.size().archivedBytes(), 0L) > 0);
         });
     }
 

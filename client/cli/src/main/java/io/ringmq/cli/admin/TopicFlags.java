@@ -1,10 +1,12 @@
 package io.ringmq.cli.admin;
 
 import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.TimeParser;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.TopicRetention;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,8 +17,15 @@ import picocli.CommandLine.Option;
 final class TopicFlags {
     private static final String TYPES = "priority, normal, fifo, delay, transaction, mixed, unspecified";
     private static final List<String> ACCESS = List.of("read-write", "read-only", "write-only", "none");
-    private static final List<String> KNOWN_ATTRIBUTES =
-            List.of("deduplication", "message.type", TopicConfig.CLEANUP_POLICY, "delete.retention.ms");
+    private static final List<String> KNOWN_ATTRIBUTES = List.of(
+            "deduplication",
+            "message.type",
+            TopicConfig.CLEANUP_POLICY,
+            "delete.retention.ms",
+            TopicRetention.ATTRIBUTE,
+            TopicRetention.RESERVE_TIME,
+            TopicRetention.RETENTION_MS,
+            TopicRetention.SKIP);
 
     @Option(
             names = {"-q", "--queues"},
@@ -37,13 +46,24 @@ final class TopicFlags {
     private @Nullable String type;
 
     @Option(
+            names = "--retention",
+            paramLabel = "PERIOD",
+            description = "how long messages are kept, such as 1h or 30d; default for the ring's period")
+    private @Nullable String retention;
+
+    @Option(
             names = {"-a", "--attribute"},
             paramLabel = "NAME=VALUE",
             description = "a topic attribute, such as deduplication=true; NAME= removes it")
     private Map<String, String> attributes = Map.of();
 
     boolean isEmpty() {
-        return queues == null && writeQueues == null && access == null && type == null && attributes.isEmpty();
+        return queues == null
+                && writeQueues == null
+                && access == null
+                && type == null
+                && retention == null
+                && attributes.isEmpty();
     }
 
     /** Warns about unknown attributes. Brokers store any attribute, so a typo would otherwise look like success. */
@@ -73,6 +93,11 @@ final class TopicFlags {
         }
         if (type != null) {
             options = options.withType(type(type));
+        }
+        if (retention != null) {
+            options = retention.equals("default")
+                    ? options.withDefaultRetention()
+                    : options.withRetention(TimeParser.duration(retention));
         }
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             options = attribute.getValue().isEmpty()

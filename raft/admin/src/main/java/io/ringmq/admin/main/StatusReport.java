@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the output of {@code raft-admin status}. */
@@ -208,6 +210,9 @@ final class StatusReport {
         if (status.backup() != null) {
             remarks.append(describe(status.backup(), status.raft().role().equals("leader")));
         }
+        if (status.archive() != null) {
+            remarks.append(describe(status.archive(), status.raft().role().equals("leader")));
+        }
         ScrubView scrub = status.node().scrub();
         if (scrub != null && scrub.damaged() > 0) {
             remarks.append("    its logs were damaged at ")
@@ -238,6 +243,28 @@ final class StatusReport {
                     .append('\n');
         }
         return text.toString();
+    }
+
+    private static String describe(ReplicaStatusBody.ArchiveView archive, boolean leads) {
+        List<String> lines = new ArrayList<>();
+        if (leads && (archive.bytes() > 0 || archive.pendingBytes() > 0)) {
+            lines.add("archive: " + (archive.bytes() + MIB - 1) / MIB + " MiB"
+                    + (archive.pendingBytes() < MIB
+                            ? ""
+                            : ", " + archive.pendingBytes() / MIB + " MiB of log to go through"));
+        }
+        if (archive.problem() != null) {
+            lines.add("WARNING: the archive fails: " + archive.problem());
+        }
+        archive.damage().forEach(finding -> lines.add("WARNING: " + finding));
+        if (archive.ignoredTopics() != null) {
+            lines.add(
+                    "the retention attributes of " + archive.ignoredTopics()
+                            + " have no effect; remove them with 'ringmq topic change TOPIC --retention default', and then set a retention if you want one");
+        }
+        return lines.stream()
+                .map(line -> "    " + line.replaceAll("[\\p{Cc}\\p{Cf}]", "?") + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String row(Object... cells) {

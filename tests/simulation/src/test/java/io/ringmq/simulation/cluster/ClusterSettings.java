@@ -26,6 +26,9 @@ public final class ClusterSettings {
     /** Whether the rings are backed up to the {@link SimulatedBucket}. */
     public boolean backup;
 
+    /** Whether the rings archive topics in the {@link SimulatedBucket}. */
+    public boolean archive;
+
     /** Whether forced cleaning deletes log that has not been uploaded. */
     public boolean backupAllowsGaps;
 

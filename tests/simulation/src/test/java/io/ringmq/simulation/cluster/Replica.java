@@ -305,7 +305,8 @@ public final class Replica {
                 Peers.over(transport),
                 cluster.settings.backup
                         ? cluster.bucket.target(node, started, cluster.settings.backupAllowsGaps)
-                        : null);
+                        : null,
+                cluster.settings.archive ? cluster.bucket.archive(node, started) : null);
     }
 
     private RingSettings settings() {

@@ -6,11 +6,13 @@ import io.ringmq.backup.store.MemoryObjectStore.Call;
 import io.ringmq.backup.store.ObjectStoreException;
 import io.ringmq.backup.upload.BackupOptions;
 import io.ringmq.broker.ring.Ring;
+import io.ringmq.broker.runtime.ArchiveTarget;
 import io.ringmq.broker.runtime.BackupTarget;
 import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedBucket {
     /** The options are as short as a run needs to see snapshots expire. */
     public static final BackupOptions OPTIONS = new BackupOptions(1_000, 24_000, Map.of());
+
+    /** How long expired packs stay. */
+    public static final long KEEP_EXPIRED_MS = 30_000;
 
     private static final long START_DELAY_MS = 3;
     private static final int MAX_LATE_MS = 20_000;
@@ -47,6 +52,15 @@ public final class SimulatedBucket {
                 task -> process.after(START_DELAY_MS, task),
                 OPTIONS,
                 allowsGaps);
+    }
+
+    ArchiveTarget archive(Node node, SimulatedProcess process) {
+        Executor threads = task -> process.after(START_DELAY_MS, task);
+        return new ArchiveTarget(
+                store.through((call, name, effect) -> request(node, call, effect)),
+                new ArchiveTarget.Threads(threads, threads),
+                KEEP_EXPIRED_MS,
+                false);
     }
 
     private void request(Node node, Call call, Runnable effect) throws ObjectStoreException {

@@ -107,7 +107,7 @@ public final class Cleaning {
                             running::trimIndex,
                             () -> {},
                             running.view()::changedSettings,
-                            running.backup()::hold));
+                            running::uploadHold));
                 }
             }
             if (random.nextInt(4) == 0) {

@@ -116,6 +116,11 @@ public final class StoredState {
         for (String family : List.of("QUEUE_INDEX", "ROWS", "ROW_KEYS")) {
             find(family, entry -> !topicIds.contains(entry.key().getInt()), found);
         }
+        find(
+                "ARCHIVE",
+                entry -> "TQB".indexOf(entry.keyBytes[0]) >= 0
+                        && !topicIds.contains(entry.key().getInt(1)),
+                found);
         find("OFFSETS", entry -> !hasTopicAfterGroup(entry.key()), found);
         // A group may choose to pop a topic before the topic exists.
         find("POPS", entry -> entry.keyBytes[0] != 'M' && !hasTopicAfterGroup(skip(entry.key(), 1)), found);

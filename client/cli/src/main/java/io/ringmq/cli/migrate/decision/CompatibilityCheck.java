@@ -57,8 +57,10 @@ public final class CompatibilityCheck {
             return;
         }
         if (topic.old().values().stream().anyMatch(config -> config.attributes().containsKey("reserve.time"))) {
-            findings.add(Finding.warning(
-                    subject, "a ring keeps the messages of all topics equally long; reserve.time has no effect"));
+            findings.add(
+                    Finding.warning(
+                            subject,
+                            "reserve.time has no effect after a move; set the retention with 'ringmq topic change --retention'"));
         }
         if (topic.state() == MigrationState.BOTH && topic.origins().isEmpty()) {
             findings.add(Finding.warning(

@@ -1,0 +1,212 @@
+package io.ringmq.broker.archive;
+
+import io.ringmq.broker.budget.Budget;
+import io.ringmq.broker.config.RetentionSettings;
+import io.ringmq.broker.proposal.DeadlineScheduler;
+import io.ringmq.broker.retention.BackupHold;
+import io.ringmq.broker.runtime.ArchiveTarget;
+import io.ringmq.broker.runtime.Feature;
+import io.ringmq.broker.runtime.FeatureHandlers;
+import io.ringmq.broker.runtime.RingRuntime;
+import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.ArchiveState;
+import io.ringmq.broker.state.ByteUsage;
+import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.time.Timer;
+import io.ringmq.remoting.transport.MemoryPlan.Share;
+import io.ringmq.server.admin.ReplicaStatusBody;
+import io.ringmq.store.commitlog.CommitLog;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs retention by topic on a replica: the reads of the archive, and on the leader expiry, rounds and sweeps. It serves
+ * no request, and does nothing in a ring in which no topic ever had a retention.
+ */
+public final class ArchiveFeature implements Feature {
+    private static final int INDEX_PERCENT = 10;
+
+    /** The part of the archive's memory in which a pack is built, as a divisor. */
+    private static final int PACK_DIVISOR = 4;
+
+    private static final long MAX_PACK_BYTES = 16 << 20;
+
+    /** The number of topics that the status names. */
+    private static final int MAX_NAMES = 5;
+
+    private final RingServices ring;
+    private final ArchiveState state;
+    private final @Nullable ArchiveTarget target;
+    private final RetentionPolicy policy;
+    private final DamageReport damage;
+    private final BlockCache cache;
+    private final ColdReads reads;
+    private final Archiver archiver;
+    private final List<DeadlineScheduler> schedulers;
+    private final LongSupplier memoryBytes;
+    private final Timer.Timeout trimming;
+    private long ignoredVersion;
+    private @Nullable String ignoredTopics;
+
+    public ArchiveFeature(RingServices ring, RetentionSettings settings) {
+        this.ring = ring;
+        SharedState view = ring.view();
+        RingRuntime runtime = ring.runtime();
+        state = view.archive();
+        target = runtime.archive();
+        ArchiveTarget.Threads threads =
+                target == null ? new ArchiveTarget.Threads(runtime.executor(), runtime.executor()) : target.threads();
+        PackStore packs = new PackStore(
+                target == null ? null : target.store(), ring.group().name(), view.history());
+        policy = new RetentionPolicy(view, settings, target != null);
+        damage = new DamageReport(view, packs);
+        memoryBytes = ring.proposals().budgets().borrowHeap(Share.ARCHIVE, this::usedMemoryBytes);
+        cache = new BlockCache(this::cacheBytes, runtime.uptimeMs());
+        reads = new ColdReads(state.index(), packs, damage, cache, threads.readers(), runtime.uptimeMs());
+        view.queues().setBlockSource(reads);
+        archiver = makeArchiver(packs);
+        schedulers = List.of(
+                scheduler(
+                        "expired messages",
+                        new Expiry(view, policy, ring.proposals().clock()),
+                        runtime.executor()),
+                scheduler("the archive", archiver, threads.writer()));
+        state.onChange(this::leaderStarted);
+        trimming = target == null
+                ? () -> {}
+                : runtime.timer()
+                        .every("the cache of the archive", BlockCache.KEEP_MS, runtime.executor(), cache::trim);
+    }
+
+    private Archiver makeArchiver(PackStore packs) {
+        Budget index = ring.proposals()
+                .budgets()
+                .ofDisk(
+                        "archive index",
+                        INDEX_PERCENT,
+                        "shorten the retention of topics with many queues",
+                        new ByteUsage(this::indexBytes, topic -> 0));
+        ArchiveRounds.Limits limits = new ArchiveRounds.Limits(this::packBytes, index);
+        long keepMs = target == null ? 0 : target.keepExpiredMs();
+        return new Archiver(
+                ring,
+                List.of(
+                        term -> new ArchiveRounds(term, ring, policy, packs, limits),
+                        term -> new ArchiveSweep(term, state, packs, damage, keepMs)));
+    }
+
+    private DeadlineScheduler scheduler(String name, DeadlineScheduler.Source source, Executor executor) {
+        return new DeadlineScheduler(
+                name,
+                ring.proposals(),
+                source,
+                ring.proposals().clock(),
+                ring.runtime().timer(),
+                executor);
+    }
+
+    private long packBytes() {
+        return Math.min(MAX_PACK_BYTES, memoryBytes.getAsLong() / PACK_DIVISOR);
+    }
+
+    private long cacheBytes() {
+        return memoryBytes.getAsLong() - packBytes();
+    }
+
+    private long usedMemoryBytes() {
+        return cache.bytes() + (state.holdOffset() == ArchiveState.NO_HOLD ? 0 : packBytes());
+    }
+
+    private long indexBytes() {
+        return ArchiveRounds.INDEX_BYTES_PER_BLOCK
+                * state.topics().stream()
+                        .mapToLong(topic -> topic.extent().blocks())
+                        .sum();
+    }
+
+    public RetentionPolicy policy() {
+        return policy;
+    }
+
+    @Override
+    public void register(FeatureHandlers table) {}
+
+    @Override
+    public void leaderStarted() {
+        if (state.revision() > 0 && ring.proposals().isLeader()) {
+            schedulers.forEach(DeadlineScheduler::leaderStarted);
+        }
+    }
+
+    /** Returns the part of the log that retention must keep. */
+    public BackupHold hold() {
+        // A change of fileReservedTime may have made topics outlast the log, and the leader has yet to hold it for
+        // them.
+        boolean lacksHold = target != null
+                && policy.outlastingLog().anyMatch(topic -> topic.retentionMs() <= state.holdLogRetentionMs());
+        return new BackupHold(lacksHold ? 0 : state.holdOffset(), target != null && target.allowsGaps());
+    }
+
+    /** Returns the compressed bytes that this replica has fetched for readers since it was opened. */
+    public long fetchedBytes() {
+        return reads.fetchedBytes();
+    }
+
+    /** Returns this replica's view of the archive. It does not read the disk. */
+    public ReplicaStatusBody.ArchiveView status() {
+        CommitLog log = ring.group().log();
+        long fullSegmentsEnd = log.endOffset() - log.endOffset() % log.segmentBytes();
+        return new ReplicaStatusBody.ArchiveView(
+                state.topics().stream()
+                        .mapToLong(topic -> topic.extent().bytes())
+                        .sum(),
+                Math.max(0, fullSegmentsEnd - Math.max(log.startOffset(), state.holdOffset())),
+                problem(),
+                damage.findings(),
+                ring.group().isLeader() ? ignoredTopics() : null);
+    }
+
+    /** Searches the topics only if they have changed, because tools poll the status. */
+    private synchronized @Nullable String ignoredTopics() {
+        // The version is raised before a retention takes effect, and the revision afterwards.
+        long version = ring.view().topicVersion() + state.revision();
+        if (version != ignoredVersion) {
+            ignoredTopics = names(policy.ignoredTopics());
+            ignoredVersion = version;
+        }
+        return ignoredTopics;
+    }
+
+    /** Returns whether the archive has a problem or damage that this node knows of. */
+    public boolean fails() {
+        return problem() != null || !damage.findings().isEmpty();
+    }
+
+    private @Nullable String problem() {
+        String unkept =
+                names(policy.outlastingLog().filter(topic -> target == null).map(RetainedTopic::name));
+        if (unkept != null) {
+            return "the retention of " + unkept + " is longer than fileReservedTime, and this node has no store;"
+                    + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime";
+        }
+        String failure = archiver.problem();
+        return failure != null ? failure : reads.problem();
+    }
+
+    private static @Nullable String names(Stream<String> topics) {
+        List<String> all = topics.sorted().toList();
+        String first = String.join(", ", all.subList(0, Math.min(MAX_NAMES, all.size())));
+        return all.isEmpty()
+                ? null
+                : first + (all.size() > MAX_NAMES ? " and " + (all.size() - MAX_NAMES) + " more" : "");
+    }
+
+    @Override
+    public void close() {
+        trimming.cancel();
+    }
+}

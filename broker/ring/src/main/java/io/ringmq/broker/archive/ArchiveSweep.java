@@ -1,0 +1,185 @@
+package io.ringmq.broker.archive;
+
+import io.ringmq.backup.store.Content;
+import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.broker.archive.PackStore.Stored;
+import io.ringmq.broker.state.ArchiveCommand;
+import io.ringmq.broker.state.ArchiveCommand.ExpiredPacks;
+import io.ringmq.broker.state.ArchiveState;
+import io.ringmq.broker.state.Pack;
+import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.store.record.ProposedRecord;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Releases expired packs, and compares the store with the index, one page at a time.
+ *
+ * <pre>
+ *  in the index  in the store
+ *  no            yes           an orphan, which is deleted once no record can add it any more
+ *  yes           no            copied from an earlier incarnation if that has it, and otherwise reported as lost
+ * </pre>
+ */
+final class ArchiveSweep implements Duty {
+    /** The longest pause between two passes, unless the archive is large. A release makes a pass due sooner. */
+    private static final long INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
+
+    /** The shortest pause after a pass, for each of its pages. This bounds the cost of the listings. */
+    private static final long PAUSE_PER_PAGE_MS = 10_000;
+
+    /** The shortest time for which expired packs stay, so that the reads that have begun can end. */
+    private static final long MIN_KEEP_MS = 10_000;
+
+    private static final int PAGE = ObjectStore.MAX_PAGE;
+
+    private final long term;
+    private final ArchiveState state;
+    private final PackStore packs;
+    private final DamageReport damage;
+    private final long keepMs;
+
+    /** The listed objects that were not in the index. */
+    private final Deque<Stored> orphans = new ArrayDeque<>();
+
+    private @Nullable Pass pass;
+    private boolean hasReleased;
+    private long earliestPassMs;
+    private long nextPassMs;
+
+    /** The progress of one comparison. */
+    private static final class Pass {
+        final List<String> ancestors;
+        final Map<Integer, RetainedTopic> topics = new HashMap<>();
+        String lastName = "";
+
+        @Nullable
+        Pack lastPack;
+
+        int pages;
+
+        Pass(List<String> ancestors) {
+            this.ancestors = ancestors;
+        }
+    }
+
+    ArchiveSweep(long term, ArchiveState state, PackStore packs, DamageReport damage, long keepMs) {
+        this.term = term;
+        this.state = state;
+        this.packs = packs;
+        this.damage = damage;
+        this.keepMs = Math.max(MIN_KEEP_MS, keepMs);
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return !orphans.isEmpty()
+                || pass != null
+                || isPassDue(nowMs)
+                || !releasable(nowMs).isEmpty();
+    }
+
+    private boolean isPassDue(long nowMs) {
+        return packs.isConfigured() && nowMs >= earliestPassMs && (hasReleased || nowMs >= nextPassMs);
+    }
+
+    private List<ExpiredPacks> releasable(long nowMs) {
+        return state.index().expiredBefore(nowMs - keepMs, PAGE);
+    }
+
+    @Override
+    public @Nullable ProposedRecord step(long nowMs) throws IOException {
+        if (!orphans.isEmpty()) {
+            deleteIfOrphan(orphans.removeFirst());
+            return null;
+        }
+        List<ExpiredPacks> expired = releasable(nowMs);
+        if (!expired.isEmpty()) {
+            hasReleased = true;
+            return new ArchiveCommand.ReleasePacks(term, expired).toRecord();
+        }
+        Pass current = pass == null ? begin() : pass;
+        if (!compareNextPage(current)) {
+            pass = null;
+            earliestPassMs = nowMs + PAUSE_PER_PAGE_MS * current.pages;
+            nextPassMs = nowMs + INTERVAL_MS;
+        }
+        // An earlier proposal may still add a listed pack. The objects are checked again after this record.
+        return orphans.isEmpty() ? null : new ArchiveCommand.ReleasePacks(term, List.of()).toRecord();
+    }
+
+    private Pass begin() throws IOException {
+        Pass next = new Pass(packs.ancestors());
+        state.topics().forEach(topic -> next.topics.put(topic.id(), topic));
+        hasReleased = false;
+        pass = next;
+        return next;
+    }
+
+    private void deleteIfOrphan(Stored object) throws IOException {
+        Pack pack = state.index().packAt(object.topicId(), object.position());
+        if (pack == null || !packs.name(pack).equals(object.name())) {
+            packs.delete(object);
+        }
+    }
+
+    /** Compares the next names of both sides in order, and returns whether there are more. */
+    private boolean compareNextPage(Pass current) throws IOException {
+        current.pages++;
+        Deque<ObjectStore.Entry> listed = new ArrayDeque<>(packs.list(current.lastName, PAGE));
+        Deque<Pack> indexed = new ArrayDeque<>(state.index().packsAfter(current.lastPack, PAGE));
+        boolean moreListed = listed.size() == PAGE;
+        boolean moreIndexed = indexed.size() == PAGE;
+        while (!(listed.isEmpty() && indexed.isEmpty())) {
+            if ((listed.isEmpty() && moreListed) || (indexed.isEmpty() && moreIndexed)) {
+                return true;
+            }
+            int order = listed.isEmpty()
+                    ? 1
+                    : indexed.isEmpty() ? -1 : listed.getFirst().name().compareTo(packs.name(indexed.getFirst()));
+            ObjectStore.Entry object = order <= 0 ? listed.removeFirst() : null;
+            Pack pack = order >= 0 ? indexed.removeFirst() : null;
+            if (compare(current, object, pack)) {
+                // A copy takes long, so a round gets its turn. It is no listing of more objects.
+                current.pages--;
+                return true;
+            }
+        }
+        return moreListed || moreIndexed;
+    }
+
+    /** Handles a name that at least one side has, and returns whether a pack was copied. */
+    private boolean compare(Pass current, ObjectStore.@Nullable Entry object, @Nullable Pack pack) throws IOException {
+        if (pack == null) {
+            current.lastName = Objects.requireNonNull(object).name();
+            Optional.ofNullable(PackStore.parse(current.lastName)).ifPresent(orphans::add);
+            return false;
+        }
+        current.lastName = packs.name(pack);
+        current.lastPack = pack;
+        RetainedTopic topic = current.topics.get(pack.topicId());
+        if (topic == null || !damage.isNeeded(topic, pack)) {
+            return false;
+        }
+        if (object != null && object.sizeBytes() == pack.sizeBytes()) {
+            damage.found(pack);
+            return false;
+        }
+        byte[] inherited = packs.readInherited(pack, 0, pack.sizeBytes(), current.ancestors);
+        if (inherited == null || inherited.length != pack.sizeBytes()) {
+            damage.reportPack(topic, pack, object == null ? "is missing" : "has the wrong size");
+            return false;
+        }
+        packs.put(pack, Content.of(inherited));
+        damage.found(pack);
+        return true;
+    }
+}

@@ -1,0 +1,113 @@
+package io.ringmq.broker.archive;
+
+import com.github.luben.zstd.Zstd;
+import io.ringmq.backup.store.Content;
+import io.ringmq.broker.state.Block;
+import io.ringmq.broker.state.Pack;
+import io.ringmq.store.queue.QueueEntry;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a pack in memory. Each block is one Zstandard frame of messages in wire layout, which name their topic, queue
+ * and offset, so {@code zstd -d} recovers the messages of a pack without the ring. Not thread-safe.
+ */
+final class PackBuilder implements Content {
+    /** The size of a block's messages, except that a block has at least one. */
+    static final int BLOCK_BYTES = 256 << 10;
+
+    /** The maximum number of blocks, which bounds the record of a pack. */
+    private static final int MAX_BLOCKS = 4_096;
+
+    private static final int COMPRESSION_LEVEL = 3;
+
+    private final Pack.Point start;
+    private final long maxBytes;
+    private final List<Block> blocks = new ArrayList<>();
+    private final List<byte[]> frames = new ArrayList<>();
+    private int sizeBytes;
+
+    /** @param maxBytes the size at which the pack is full; its last block may exceed that */
+    PackBuilder(Pack.Point start, long maxBytes) {
+        this.start = start;
+        this.maxBytes = maxBytes;
+    }
+
+    boolean isFull() {
+        return sizeBytes >= maxBytes || blocks.size() >= MAX_BLOCKS;
+    }
+
+    /**
+     * Adds a block.
+     *
+     * @param entries consecutive entries of a queue
+     * @param messages their messages, in a buffer with an array
+     */
+    void add(int queueId, List<QueueEntry> entries, ByteBuffer messages) {
+        int plainBytes = messages.remaining();
+        byte[] buffer = new byte[Math.toIntExact(Zstd.compressBound(plainBytes))];
+        long compressedBytes = Zstd.compressByteArray(
+                buffer,
+                0,
+                buffer.length,
+                messages.array(),
+                messages.arrayOffset() + messages.position(),
+                plainBytes,
+                COMPRESSION_LEVEL);
+        byte[] frame = Arrays.copyOf(buffer, Math.toIntExact(compressedBytes));
+        QueueEntry first = entries.get(0);
+        QueueEntry last = entries.get(entries.size() - 1);
+        blocks.add(new Block(
+                queueId,
+                first.queueOffset(),
+                last.queueOffset() + 1,
+                start.position() + sizeBytes,
+                frame.length,
+                plainBytes,
+                checksum(frame),
+                new Block.Span(first.storeTimestampMs(), last.storeTimestampMs()),
+                new Block.Span(first.physicalOffset(), last.physicalOffset())));
+        frames.add(frame);
+        sizeBytes += frame.length;
+    }
+
+    /** Returns the messages of a block, or null if the bytes are not those that were stored. */
+    static @Nullable ByteBuffer unpack(Block block, byte[] frame) {
+        return frame.length == block.sizeBytes() && checksum(frame) == block.checksum()
+                ? ByteBuffer.wrap(Zstd.decompress(frame, block.plainBytes()))
+                : null;
+    }
+
+    private static int checksum(byte[] frame) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(frame);
+        return (int) checksum.getValue();
+    }
+
+    List<Block> blocks() {
+        return blocks;
+    }
+
+    Pack toPack(int topicId, long id) {
+        return new Pack(topicId, start, sizeBytes, id);
+    }
+
+    @Override
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    @Override
+    public InputStream open() {
+        return new SequenceInputStream(Collections.enumeration(
+                frames.stream().map(ByteArrayInputStream::new).toList()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.ringmq.broker.archive;
+
+import io.ringmq.backup.store.Content;
+import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.backup.store.ObjectStoreException;
+import io.ringmq.broker.state.Pack;
+import io.ringmq.broker.state.RingHistory;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packs of a ring in an object store. A ring writes and deletes only in the directory of its current incarnation.
+ * Thread-safe; the methods block.
+ *
+ * <pre>
+ *  RING/archive/ORIGIN-INCARNATION/TOPICID-POSITION-ID.zst
+ * </pre>
+ *
+ * <p>The numbers of a name have fixed widths, so names sort as the packs of the index do.
+ */
+final class PackStore {
+    private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-8][0-9]{18})-[0-9a-f]{16}\\.zst");
+
+    private final @Nullable ObjectStore store;
+    private final String root;
+    private final RingHistory history;
+
+    /** An object with the name of a pack. */
+    record Stored(String name, int topicId, long position) {}
+
+    /** @param store null if this node has none, in which case every request fails */
+    PackStore(@Nullable ObjectStore store, String ring, RingHistory history) {
+        this.store = store;
+        this.root = ring + "/archive/";
+        this.history = history;
+    }
+
+    boolean isConfigured() {
+        return store != null;
+    }
+
+    private ObjectStore store() throws IOException {
+        if (store == null) {
+            throw new IOException("this node has neither archiveUrl nor backupUrl; give all nodes the same store");
+        }
+        return store;
+    }
+
+    private String directory() {
+        return root + history.origin() + "-" + history.incarnation() + "/";
+    }
+
+    String name(Pack pack) {
+        return directory() + fileName(pack);
+    }
+
+    private static String fileName(Pack pack) {
+        return String.format(Locale.ROOT, "%010d-%019d-%s.zst", pack.topicId(), pack.position(), pack.label());
+    }
+
+    /** Parses the name of a listed object. Returns null for anything but a pack. */
+    static @Nullable Stored parse(String name) {
+        Matcher parts = NAME.matcher(name.substring(name.lastIndexOf('/') + 1));
+        return parts.matches() && Long.parseLong(parts.group(1)) <= Integer.MAX_VALUE
+                ? new Stored(name, Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)))
+                : null;
+    }
+
+    void put(Pack pack, Content content) throws IOException {
+        store().put(name(pack), content);
+    }
+
+    void delete(Stored object) throws IOException {
+        store().delete(object.name());
+    }
+
+    /** Returns a page of this incarnation's objects after a name, or after none if that is empty. */
+    List<ObjectStore.Entry> list(String startAfter, int limit) throws IOException {
+        return store().list(directory(), startAfter, limit);
+    }
+
+    /** Returns bytes of a pack, or null if neither this incarnation nor an earlier one has it. */
+    byte @Nullable [] read(Pack pack, long offset, int bytes) throws IOException {
+        byte[] own = get(name(pack), offset, bytes);
+        return own != null ? own : readInherited(pack, offset, bytes, ancestors());
+    }
+
+    /** Returns the directories of the incarnations from which this one may have been restored, newest first. */
+    List<String> ancestors() throws IOException {
+        if (history.origin() == history.incarnation()) {
+            return List.of();
+        }
+        String prefix = history.origin() + "-";
+        return store().directories(root).stream()
+                .filter(name -> name.matches(prefix + "[0-9]{1,18}"))
+                .map(name -> Long.parseLong(name.substring(prefix.length())))
+                .filter(incarnation -> incarnation < history.incarnation())
+                .sorted(Comparator.reverseOrder())
+                .map(incarnation -> root + prefix + incarnation + "/")
+                .toList();
+    }
+
+    /** Returns bytes of a pack from the first of these directories that has it, or null. */
+    byte @Nullable [] readInherited(Pack pack, long offset, int bytes, List<String> ancestors) throws IOException {
+        for (String ancestor : ancestors) {
+            byte[] found = get(ancestor + fileName(pack), offset, bytes);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private byte @Nullable [] get(String name, long offset, int bytes) throws IOException {
+        try {
+            return store().get(name, offset, bytes);
+        } catch (ObjectStoreException e) {
+            if (e.reason() == ObjectStoreException.Reason.NOT_FOUND) {
+                return null;
+            }
+            throw e;
+        }
+    }
+}

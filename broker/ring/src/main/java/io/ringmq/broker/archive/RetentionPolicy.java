@@ -1,0 +1,181 @@
+package io.ringmq.broker.archive;
+
+import io.ringmq.broker.call.Refusal.Reason;
+import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.config.RetentionSettings;
+import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which topics are archived, and which retentions an operator may set. Thread-safe. */
+public final class RetentionPolicy {
+    private static final long MIN_PRECISION_MS = 1_000;
+    private static final long MAX_PRECISION_MS = TimeUnit.HOURS.toMillis(1);
+    private static final int PRECISION_DIVISOR = 100;
+
+    /** An alias that means no limit in Kafka, and no retention of the topic's own in RocketMQ. */
+    private static final long UNSET = -1;
+
+    private final SharedState view;
+    private final RetentionSettings settings;
+    private final boolean hasStore;
+
+    public RetentionPolicy(SharedState view, RetentionSettings settings, boolean hasStore) {
+        this.view = view;
+        this.settings = settings;
+        this.hasStore = hasStore;
+    }
+
+    /** Returns the retention of the ring's log. */
+    long logRetentionMs() {
+        return TimeUnit.HOURS.toMillis(
+                settings.changedBy(view.changedSettings()).reservedHours());
+    }
+
+    /** Returns the retention of a topic, which is that of the log if the topic has returned to it. */
+    long retentionMs(RetainedTopic topic) {
+        long own = topic.retentionMs();
+        return own == TopicRetention.NONE ? logRetentionMs() : own;
+    }
+
+    /** Returns the longest time that one block spans, and thus how long a message may outlast its retention. */
+    static long precisionMs(long retentionMs) {
+        return Math.max(MIN_PRECISION_MS, Math.min(MAX_PRECISION_MS, retentionMs / PRECISION_DIVISOR));
+    }
+
+    /** Returns the topics whose retention exceeds that of the log. */
+    Stream<RetainedTopic> outlastingLog() {
+        long logMs = logRetentionMs();
+        return view.archive().topics().stream().filter(topic -> topic.retentionMs() > logMs);
+    }
+
+    /** Returns whether such a topic is archived. One that has packs stays so on a node that lacks the store. */
+    boolean isArchived(RetainedTopic topic) {
+        return hasStore || topic.extent().bytes() > 0;
+    }
+
+    /** Returns the topics that have an attribute about retention which has no effect. */
+    Stream<String> ignoredTopics() {
+        return view.topics().stream()
+                .filter(topic -> !topic.compacted() && namesRetention(topic.attributes()))
+                .map(TopicConfig::name)
+                .filter(name -> {
+                    RetainedTopic topic = view.archive().topic(name);
+                    return topic == null || topic.retentionMs() == TopicRetention.NONE;
+                });
+    }
+
+    private static boolean namesRetention(Map<String, String> attributes) {
+        return attributes.containsKey(TopicRetention.ATTRIBUTE)
+                || attributes.containsKey(TopicRetention.RETENTION_MS)
+                || !attributes.getOrDefault(TopicRetention.RESERVE_TIME, "-1").equals("-1");
+    }
+
+    /**
+     * Returns the requested topic with the retention that a set, changed or removed alias stands for. Below feature
+     * level 4, and for a topic that cannot have a retention, an alias is an attribute without effect.
+     *
+     * @throws RefusedException if the alias is invalid
+     */
+    public TopicConfig translateAliases(TopicConfig requested) {
+        TopicConfig existing = view.topic(requested.name());
+        if (view.featureLevel() < FeatureLevel.LEVEL_4
+                || reasonUnsupported(requested) != null
+                || changes(requested, existing, TopicRetention.ATTRIBUTE)) {
+            return requested;
+        }
+        List<String> changed = TopicRetention.ALIASES.stream()
+                .filter(name -> changes(requested, existing, name))
+                .toList();
+        if (changed.isEmpty()) {
+            return requested;
+        }
+        List<String> set =
+                changed.stream().filter(requested.attributes()::containsKey).toList();
+        if (set.size() > 1) {
+            throw invalid("set only one of the attributes " + String.join(" and ", set));
+        }
+        Map<String, String> attributes = TopicRetention.with(requested.attributes(), null);
+        for (String alias : set) {
+            String value = Objects.requireNonNull(requested.attributes().get(alias));
+            attributes.put(alias, value);
+            attributes.compute(TopicRetention.ATTRIBUTE, (name, none) -> periodOf(alias, value));
+        }
+        return requested.withAttributes(attributes);
+    }
+
+    private static @Nullable String periodOf(String alias, String value) {
+        boolean inHours = alias.equals(TopicRetention.RESERVE_TIME);
+        long number = value.matches("-1|[0-9]{1,18}") ? Long.parseLong(value) : 0;
+        if (number == 0) {
+            throw invalid("the attribute " + alias + " is a positive number of " + (inHours ? "hours" : "milliseconds")
+                    + ", or -1");
+        }
+        if (number == UNSET) {
+            return inHours ? null : TopicRetention.format(TopicRetention.MAX_MS);
+        }
+        return TopicRetention.format(
+                Math.min(TopicRetention.MAX_MS, inHours ? TimeUnit.HOURS.toMillis(number) : number));
+    }
+
+    private static boolean changes(TopicConfig requested, @Nullable TopicConfig existing, String attribute) {
+        return !Objects.equals(
+                requested.attributes().get(attribute),
+                existing == null ? null : existing.attributes().get(attribute));
+    }
+
+    /**
+     * Checks the retention of a requested topic, if it is new or changed, and returns the topic.
+     *
+     * @throws RefusedException if the ring could not keep that retention
+     */
+    public TopicConfig validate(TopicConfig requested) {
+        String period = requested.attributes().get(TopicRetention.ATTRIBUTE);
+        if (period == null || !changes(requested, view.topic(requested.name()), TopicRetention.ATTRIBUTE)) {
+            return requested;
+        }
+        long retentionMs;
+        try {
+            retentionMs = TopicRetention.require(period);
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+        if (view.featureLevel() < FeatureLevel.LEVEL_4) {
+            throw new RefusedException(
+                    Reason.FEATURE_LEVEL,
+                    "a retention by topic needs feature level 4; upgrade all nodes and run ringmq admin finalize");
+        }
+        String unsupported = reasonUnsupported(requested);
+        if (unsupported != null) {
+            throw invalid(unsupported + "; leave out the retention");
+        }
+        if (!hasStore && retentionMs > logRetentionMs()) {
+            throw invalid("the retention " + period + " of topic " + requested.name() + " is longer than the ring's "
+                    + TopicRetention.format(logRetentionMs()) + ", so it needs an object store or a shared directory;"
+                    + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime");
+        }
+        return requested;
+    }
+
+    private static @Nullable String reasonUnsupported(TopicConfig topic) {
+        if (topic.requestsCompaction()) {
+            return "a compacted topic keeps the last message of each key indefinitely";
+        }
+        return TopicNames.isRetry(topic.name()) || TopicNames.isDeadLetter(topic.name())
+                ? "retries and dead letters have the retention of the ring"
+                : null;
+    }
+
+    private static RefusedException invalid(String text) {
+        return new RefusedException(Reason.INVALID, text);
+    }
+}

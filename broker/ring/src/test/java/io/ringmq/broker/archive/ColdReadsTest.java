@@ -1,0 +1,330 @@
+package io.ringmq.broker.archive;
+
+import static io.ringmq.broker.archive.ArchivingRing.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringmq.backup.store.Content;
+import io.ringmq.broker.offset.GroupClient;
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.ArchiveState;
+import io.ringmq.broker.state.Block;
+import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
+import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
+import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
+import io.ringmq.remoting.header.OffsetHeaders.SearchOffsetHeader;
+import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.inspect.MessageView;
+import io.ringmq.server.inspect.Queries;
+import io.ringmq.server.inspect.QueryResults.LoggedMessage;
+import io.ringmq.server.inspect.QueryResults.MessageBatch;
+import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.store.queue.QueueEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Topic t has 1,000 messages in queue 0 that are only in the archive, and 10 that are in the log. */
+class ColdReadsTest {
+    private static final int ARCHIVED = 1_000;
+    private static final int ALL = ARCHIVED + 10;
+
+    private final ArchivingRing node = new ArchivingRing();
+    private final List<QueueEntry> entries = new ArrayList<>();
+
+    @BeforeEach
+    void archive() {
+        node.put("t", "+retention=30d");
+        node.send("t", 0, ARCHIVED);
+        entries.addAll(node.ring.view().read("t", 0, 0, ARCHIVED));
+        node.archiveAndDelete();
+        node.send("t", 0, ALL - ARCHIVED);
+        assertEquals(ARCHIVED, node.ring.view().firstInLog("t", 0));
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private List<Block> blocks() {
+        ArchiveState state = node.ring.parts().shared().archive();
+        return state.index().blocks(Objects.requireNonNull(state.topic("t")).id(), 0, 0, 100);
+    }
+
+    private <T> T inspect(int code, Record query, Class<T> type) {
+        return RecordJson.decode(
+                node.ring
+                        .handle(RecordJson.request(code, query))
+                        .response(ResponseCode.SUCCESS)
+                        .body(),
+                type);
+    }
+
+    @Test
+    void pullsReadTheWholeQueueAndFetchEachBlockOnce() {
+        assertEquals(0, node.ring.view().minOffset("t", 0));
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+        assertEquals(blocks().size(), node.fetches);
+        assertEquals(node.status().bytes(), node.ring.ring().archive().fetchedBytes());
+        assertEquals(range(0, ALL).stream().filter(offset -> offset % 2 == 1).toList(), node.pullAll("t", 0, "odd"));
+    }
+
+    @Test
+    void theArchiveOutlastsARestart() {
+        node.restart(true);
+        assertEquals(range(500, ALL), node.pullAll("t", 500, "*"));
+    }
+
+    @Test
+    void theSmallestCacheStillServesEveryMessage() {
+        node.ring.heapBytes = 1;
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+        assertEquals(blocks().size(), node.fetches);
+    }
+
+    @Test
+    void aPullWaitsForItsFetchWithoutAWorkerAndOthersGoOn() {
+        node.holdsReads = true;
+        Reply cold = node.pull("t", 0);
+        node.pull("t", ARCHIVED).response(ResponseCode.SUCCESS);
+        assertEquals(0, node.fetches);
+        List.copyOf(node.heldReads).forEach(Runnable::run);
+        assertEquals(
+                0, TestRing.messages(cold.response(ResponseCode.SUCCESS)).get(0).queueOffset());
+    }
+
+    @Test
+    void aPullThatGetsNoThreadInTimeIsRefused() {
+        node.holdsReads = true;
+        Reply cold = node.pull("t", 0);
+        node.timer.advance(11_000);
+        List.copyOf(node.heldReads).forEach(Runnable::run);
+        cold.response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertEquals(0, node.fetches);
+    }
+
+    @Test
+    void aStoreThatIsAwayIsAnErrorToRetry() {
+        GroupClient group = new GroupClient(node.ring, "g");
+        node.failStore();
+        assertTrue(String.valueOf(node.pull("t", 0)
+                        .response(ResponseCode.SERVICE_NOT_AVAILABLE)
+                        .remark())
+                .contains("try again"));
+        group.pop("t", false, 0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertEquals("it cannot be read: connection refused", node.status().problem());
+        assertEquals(ALL, node.ring.view().backlog("g", "t"));
+
+        node.mendStore();
+        node.timer.advance(1_000);
+        assertEquals(0, group.receive("t", false).get(0).handle().offset());
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+        assertNull(node.status().problem());
+    }
+
+    @Test
+    void aNodeWithoutTheStoreRefusesAndSaysWhy() {
+        node.restart(false);
+        node.pull("t", 0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertTrue(String.valueOf(node.status().problem()).contains("archiveUrl"));
+    }
+
+    @Test
+    void popsGetEveryMessageAndAnUnacknowledgedOneAgain() {
+        GroupClient group = new GroupClient(node.ring, "g");
+        String held = "7 " + "x".repeat(1_000);
+        for (int pops = 0;
+                pops < ALL && node.ring.view().backlog("g", "t") > 0 && (pops == 0 || group.lag() > 1);
+                pops++) {
+            group.consumeAllBut("t", false, held);
+        }
+        assertEquals(1, group.lag());
+        node.restart(true);
+        node.timer.advance(GroupClient.INVISIBLE_MS + 500);
+        assertEquals(List.of(held), new GroupClient(node.ring, "g").texts("t"));
+    }
+
+    @Test
+    void lagAndItsAgeNeedNoFetch() {
+        GroupClient group = new GroupClient(node.ring, "g");
+        group.commit("t", 0, 100);
+        assertEquals(ALL - 100, group.lag());
+        assertEquals(
+                entries.get(100).storeTimestampMs(),
+                node.ring.view().storeTimeMs("t", 0, 100).orElseThrow());
+        Command response = node.ring
+                .handle(RecordJson.request(RequestCode.INSPECT_TOPIC, new Queries.TopicQuery("t", 0, 2)))
+                .response(ResponseCode.SUCCESS);
+        JsonNode row = RecordJson.decode(response.body(), JsonNode.class).get("row");
+        assertEquals(ALL, row.get("messages").asLong());
+        assertEquals(node.status().bytes(), row.get("archivedBytes").asLong());
+        assertEquals(
+                node.ring.view().read("t", 0, ARCHIVED, ALL).stream()
+                        .mapToLong(QueueEntry::sizeBytes)
+                        .sum(),
+                row.get("bytes").asLong());
+        assertEquals(0, node.fetches);
+    }
+
+    @Test
+    void searchesAndResetsByTimeAreExact() {
+        int second = (int) blocks().get(1).firstOffset();
+        for (int offset : List.of(0, 1, second - 1, second, second + 1, 777, ARCHIVED - 1)) {
+            long storedMs = entries.get(offset).storeTimestampMs();
+            assertEquals(
+                    List.of(offset, offset + 1, offset, Math.max(0, offset - 1)),
+                    List.of(
+                            search(storedMs, BoundaryType.LOWER), search(storedMs + 1, BoundaryType.LOWER),
+                            search(storedMs, BoundaryType.UPPER), search(storedMs - 1, BoundaryType.UPPER)));
+        }
+        node.restart(true);
+        GroupClient group = new GroupClient(node.ring, "g");
+        group.commit("t", 0, ALL);
+        assertEquals(
+                List.of(ALL - 333L, 0L), group.preview("t", entries.get(333).storeTimestampMs()));
+        group.reset("t", entries.get(666).storeTimestampMs());
+        assertEquals(666, node.ring.view().committedOffset("g", "t", 0));
+    }
+
+    private int search(long timeMs, BoundaryType boundary) {
+        Reply reply = node.ring.handle(
+                RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, new SearchOffsetHeader("t", 0, timeMs, boundary));
+        return (int)
+                OffsetResponseHeader.parse(reply.response(ResponseCode.SUCCESS)).offset();
+    }
+
+    private List<Long> browse(long after, long toMs, boolean newest) {
+        return offsets(inspect(
+                RequestCode.BROWSE_TOPIC,
+                new Queries.BrowseQuery("t", after, 0, toMs, newest, 20, 10),
+                MessageBatch.class));
+    }
+
+    private static List<Long> offsets(MessageBatch batch) {
+        return batch.messages().stream().map(MessageView::offset).toList();
+    }
+
+    @Test
+    void theConsoleBrowsesAndLocatesArchivedMessages() {
+        assertEquals(range(0, 20), browse(-1, Long.MAX_VALUE, false));
+        assertEquals(range(ALL - 20, ALL), browse(-1, Long.MAX_VALUE, true));
+        assertEquals(range(501, 521), browse(entries.get(500).physicalOffset(), Long.MAX_VALUE, false));
+        assertEquals(range(281, 301), browse(-1, entries.get(300).storeTimestampMs(), true));
+        assertEquals(
+                range(990, ALL),
+                offsets(inspect(
+                        RequestCode.BROWSE_QUEUE, new Queries.QueueQuery("t", 0, 990, 50), MessageBatch.class)));
+        assertEquals(
+                42,
+                inspect(
+                                RequestCode.LOCATE_MESSAGE,
+                                new Queries.MessageQuery("t", entries.get(42).physicalOffset(), 10),
+                                LoggedMessage.class)
+                        .message()
+                        .offset());
+    }
+
+    /** Returns the attribute with which a report tells the operator to skip messages. */
+    private static String remedy(String report) {
+        return "+" + report.substring(report.indexOf(TopicRetention.SKIP), report.length() - 1);
+    }
+
+    @Test
+    void aDamagedBlockIsReportedWithItsOffsetsAndCanBeSkipped() {
+        Block damaged = blocks().get(1);
+        node.objects.flipBit(node.packs().get(0), 8 * (damaged.position() + 20));
+        node.pull("t", damaged.firstOffset() - 1).response(ResponseCode.SUCCESS);
+        String report = String.valueOf(node.pull("t", damaged.firstOffset())
+                .response(ResponseCode.SERVICE_NOT_AVAILABLE)
+                .remark());
+        assertTrue(
+                report.contains("topic t cannot be read (queue 0 offsets " + damaged.firstOffset() + " to "
+                        + (damaged.endOffset() - 1) + ")"),
+                report);
+        assertEquals(List.of(report), node.status().damage());
+
+        node.put("t", remedy(report));
+        List<Long> rest = new ArrayList<>(range(0, ALL));
+        rest.removeAll(range(damaged.firstOffset(), damaged.endOffset()));
+        assertEquals(rest, node.pullAll("t", 0, "*"));
+        assertEquals(List.of(), node.status().damage());
+        GroupClient group = new GroupClient(node.ring, "g");
+        group.commit("t", 0, damaged.firstOffset());
+        assertEquals(
+                damaged.endOffset(), group.receive("t", false).get(0).handle().offset());
+        assertEquals(
+                rest.subList((int) damaged.firstOffset() - 5, (int) damaged.firstOffset() + 15),
+                browse(entries.get((int) damaged.firstOffset() - 6).physicalOffset(), Long.MAX_VALUE, false));
+    }
+
+    @Test
+    void aGroupCanBeResetPastADamagedBlock() {
+        Block damaged = blocks().get(0);
+        node.objects.flipBit(node.packs().get(0), 100);
+        node.ring.createTopic(TopicNames.retry("cg"), 1);
+        new GroupClient(node.ring, "cg").reset(new ResetOffsetHeader("cg", "t", 0, damaged.endOffset(), 0, true));
+        assertEquals(
+                damaged.endOffset(),
+                PullMessageResponseHeader.parse(node.pull("t", 0).response(ResponseCode.PULL_OFFSET_MOVED))
+                        .nextBeginOffset());
+        assertEquals(range(damaged.endOffset(), ALL), node.pullAll("t", damaged.endOffset(), "*"));
+    }
+
+    @Test
+    void aLostPackIsFoundWithoutAReaderAndServesAgainWhenItIsBack() throws IOException {
+        String name = node.packs().get(0);
+        byte[] bytes = node.objects.get(name, 0, Integer.MAX_VALUE);
+        node.objects.delete(name);
+        node.pass(TimeUnit.HOURS.toMillis(1));
+        String report = node.status().damage().get(0);
+        assertTrue(
+                report.contains("topic t cannot be read (queue 0 offsets 0 to ")
+                        && report.contains(name + " is missing"),
+                report);
+        node.pull("t", 0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+
+        node.put("t", remedy(report));
+        long next = node.pullAll("t", 0, "*").get(0);
+        assertTrue(report.contains("offsets 0 to " + (next - 1) + ")"), report);
+
+        node.objects.put(name, Content.of(bytes));
+        node.put("t", "-" + TopicRetention.SKIP);
+        node.timer.advance(1_000);
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+        assertEquals(List.of(), node.status().damage());
+    }
+
+    @Test
+    void aRestoredRingReadsItsAncestorsPacksAndCopiesThem() throws IOException {
+        List<String> inherited = node.packs();
+        long incarnation = node.ring.parts().shared().history().incarnation();
+        node.ring.propose(RingHistory.RaiseIncarnation.after(incarnation, node.timer.millis(), true)
+                .toRecord());
+        node.restart(true);
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+
+        node.timer.advance(5_000);
+        assertEquals(2 * inherited.size(), node.packs().size());
+        node.ring
+                .handle(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicHeader("t"))
+                .response(ResponseCode.SUCCESS);
+        node.pass(ArchivingRing.KEEP_EXPIRED_MS);
+        assertEquals(inherited, node.packs());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.archive;
+
+import org.jspecify.annotations.NullMarked;

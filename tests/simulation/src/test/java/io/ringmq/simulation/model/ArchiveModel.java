@@ -1,0 +1,81 @@
+package io.ringmq.simulation.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One queue of a topic with a retention of its own: docs/retention.md. A reader goes through it again and again, and
+ * misses no message that is younger than the retention, whatever the replicas have deleted from their logs.
+ */
+public final class ArchiveModel implements Model {
+    private final String name;
+    private final long keptMs;
+    private final boolean expires;
+    private final NavigableMap<Long, Stored> stored = new TreeMap<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** The end of the last pass that began in the quiet phase, and whether it found a message; -1 before that. */
+    private long quietEnd = -1;
+
+    private boolean quietPassFoundMessages;
+
+    /** A message, and the earliest time at which it can have been stored. */
+    private record Stored(String text, long sentMs) {}
+
+    /**
+     * @param keptMs the age up to which no message may be missing
+     * @param expires whether all messages must be gone in the quiet phase
+     */
+    public ArchiveModel(String name, long keptMs, boolean expires) {
+        this.name = name;
+        this.keptMs = keptMs;
+        this.expires = expires;
+    }
+
+    /** Records a message that was acknowledged or read. */
+    public void stored(long offset, String text, long sentMs) {
+        Stored before = stored.putIfAbsent(offset, new Stored(text, sentMs));
+        if (before != null && !before.text.equals(text)) {
+            violations.add(name + " has both " + before.text + " and " + text + " at offset " + offset);
+        }
+    }
+
+    /** Records that a response has moved the reader past offsets without delivering their messages. */
+    public void skipped(long fromOffset, long toOffset, long nowMs) {
+        if (fromOffset < toOffset) {
+            stored.subMap(fromOffset, toOffset).forEach((offset, message) -> {
+                if (nowMs - message.sentMs < keptMs) {
+                    violations.add(name + " has skipped " + message.text + " at offset " + offset);
+                }
+            });
+        }
+    }
+
+    /** Records that a pass from offset 0, which began in the quiet phase, has reached the end. */
+    public void passed(long endOffset, boolean foundMessages) {
+        quietEnd = endOffset;
+        quietPassFoundMessages = foundMessages;
+    }
+
+    /** Records that a restore has taken back the messages from an offset on. */
+    public void restored(long endOffset) {
+        stored.tailMap(endOffset).clear();
+        quietEnd = -1;
+    }
+
+    @Override
+    public Optional<String> violation() {
+        return violations.stream().findFirst();
+    }
+
+    @Override
+    public Optional<String> pending() {
+        if (quietEnd < 0 || stored.ceilingKey(quietEnd) != null) {
+            return Optional.of(name + " has not been read to its end");
+        }
+        return expires && quietPassFoundMessages ? Optional.of(name + " still has expired messages") : Optional.empty();
+    }
+}

@@ -1,0 +1,234 @@
+package io.ringmq.simulation.workload;
+
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
+import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
+import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
+import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.ClientTransport;
+import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.Workload;
+import io.ringmq.simulation.cluster.ClusterSettings;
+import io.ringmq.simulation.cluster.Scheduler;
+import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.simulation.model.ArchiveModel;
+import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.Restores;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Topics with retentions of their own, and readers that go through their queues from offset 0 at any replica. One
+ * topic is archived, one expires within seconds, and an operator switches the third between the two.
+ */
+public final class Archives implements Workload {
+    public static final Factory FACTORY = new Factory() {
+        @Override
+        public void configure(ClusterSettings settings, RandomGenerator random) {
+            settings.archive = true;
+        }
+
+        @Override
+        public Workload start(Simulation simulation, RandomGenerator random) {
+            return new Archives(simulation, random);
+        }
+    };
+
+    private static final String SWITCHED = "switched";
+    private static final int QUEUES = 2;
+    private static final long TIMEOUT_MS = 2_000;
+    private static final Duration SHORT = Duration.ofSeconds(5);
+
+    /** A retention that outlasts every wrong clock. */
+    private static final Duration LONG = Duration.ofDays(36_500);
+
+    /** The amount by which the clocks of leaders may differ without a fault. */
+    private static final long CLOCK_SKEW_MS = 1_000;
+
+    private final Simulation simulation;
+    private final Scheduler scheduler;
+    private final SimulatedRing ring;
+    private final ClientTransport client;
+    private final RandomGenerator random;
+    private final List<Queue> queues = new ArrayList<>();
+    private int restores;
+    private int sends;
+
+    private Archives(Simulation simulation, RandomGenerator random) {
+        this.simulation = simulation;
+        this.random = random;
+        scheduler = simulation.cluster.scheduler;
+        ring = simulation.cluster.rings.get(0);
+        client = simulation.cluster.rawClient("archivist");
+        // The ring may delete its log before a shorter retention has passed.
+        boolean mayEndEarly = simulation.hasFault("retention") || simulation.hasFault("wrong-clock");
+        long shortKeptMs = mayEndEarly ? 0 : SHORT.toMillis() - CLOCK_SKEW_MS;
+        addTopic("archived", LONG, Long.MAX_VALUE);
+        addTopic("expiring", SHORT, shortKeptMs);
+        addTopic(SWITCHED, LONG, shortKeptMs);
+        simulation.model(Restores.class).onRestore(restore -> {
+            if (restore.ring().equals(ring.name)) {
+                restores++;
+                queues.forEach(queue -> queue.model.restored(restore.ends().applyAsLong(queue.topic, queue.id)));
+            }
+        });
+        queues.forEach(Queue::beginPass);
+    }
+
+    private void addTopic(String topic, Duration retention, long keptMs) {
+        try (Admin admin = Clients.admin(simulation)) {
+            admin.topics().create(topic, TopicOptions.none().withQueues(QUEUES).withRetention(retention));
+        }
+        for (int id = 0; id < QUEUES; id++) {
+            ArchiveModel model = new ArchiveModel(topic + "/" + id, keptMs, retention.equals(SHORT));
+            queues.add(new Queue(topic, id, simulation.model(Models.class).add(model)));
+        }
+    }
+
+    @Override
+    public void step(RandomGenerator random) {
+        Simulation.oneOf(queues, random).send();
+        if (random.nextInt(50) == 0) {
+            String period = TopicRetention.format((random.nextInt(3) == 0 ? SHORT : LONG).toMillis());
+            call(
+                    Command.request(
+                            RequestCode.UPDATE_AND_CREATE_TOPIC,
+                            new CreateTopicHeader(
+                                    SWITCHED,
+                                    TopicNames.AUTO_CREATE_TEMPLATE,
+                                    QUEUES,
+                                    QUEUES,
+                                    Permissions.READ_WRITE,
+                                    "SINGLE_TAG",
+                                    0,
+                                    false,
+                                    "+" + TopicRetention.ATTRIBUTE + "=" + period)),
+                    response -> {});
+        }
+    }
+
+    /** Sends a request to any replica. The action gets null if there is no response, or if a restore came between. */
+    private void call(Command request, Consumer<@Nullable Command> action) {
+        int restoresBefore = restores;
+        client.invoke(Simulation.oneOf(ring.replicas, random).address(), request, TIMEOUT_MS)
+                .whenComplete((@Nullable Command response, @Nullable Throwable failure) ->
+                        scheduler.execute(() -> action.accept(restores == restoresBefore ? response : null)));
+    }
+
+    private final class Queue {
+        private final String topic;
+        private final int id;
+        private final ArchiveModel model;
+        private long offset;
+        private int passRestores;
+        private boolean isQuietPass;
+        private boolean foundMessages;
+
+        Queue(String topic, int id, ArchiveModel model) {
+            this.topic = topic;
+            this.id = id;
+            this.model = model;
+        }
+
+        void send() {
+            long sentMs = scheduler.millis();
+            String text = sentMs + " " + topic + "-" + sends++;
+            SendMessageHeader header = new SendMessageHeader(
+                    "archivist",
+                    topic,
+                    TopicNames.AUTO_CREATE_TEMPLATE,
+                    QUEUES,
+                    id,
+                    0,
+                    sentMs,
+                    0,
+                    "",
+                    0,
+                    false,
+                    null,
+                    false);
+            call(
+                    Command.request(RequestCode.SEND_MESSAGE_V2, header)
+                            .withBody(text.getBytes(StandardCharsets.UTF_8)),
+                    response -> {
+                        if (response != null && response.code() == ResponseCode.SUCCESS) {
+                            model.stored(
+                                    SendMessageResponseHeader.parse(response).queueOffset(), text, sentMs);
+                        }
+                    });
+        }
+
+        void beginPass() {
+            offset = 0;
+            passRestores = restores;
+            isQuietPass = simulation.quietSinceMs().isPresent();
+            foundMessages = false;
+            pull();
+        }
+
+        private void pull() {
+            PullMessageHeader header = new PullMessageHeader(
+                    GroupNames.READERS,
+                    topic,
+                    id,
+                    offset,
+                    1 + random.nextInt(32),
+                    PullMessageHeader.SUBSCRIPTION,
+                    0,
+                    0,
+                    "*",
+                    0,
+                    null,
+                    null);
+            call(Command.request(RequestCode.PULL_MESSAGE, header), response -> {
+                boolean ended = passRestores != restores || (response != null && pulled(response));
+                scheduler.after(ended ? 2_000 : 150, ended ? this::beginPass : this::pull);
+            });
+        }
+
+        /** Returns whether the response ends the pass. */
+        private boolean pulled(Command response) {
+            switch (response.code()) {
+                case ResponseCode.SUCCESS ->
+                    MessageLayout.readAll(response.body().duplicate()).forEach(this::read);
+                case ResponseCode.PULL_OFFSET_MOVED, ResponseCode.PULL_RETRY_IMMEDIATELY ->
+                    moveTo(PullMessageResponseHeader.parse(response).nextBeginOffset());
+                case ResponseCode.PULL_NOT_FOUND -> {
+                    if (isQuietPass) {
+                        model.passed(offset, foundMessages);
+                    }
+                }
+                default -> {}
+            }
+            return response.code() == ResponseCode.PULL_NOT_FOUND;
+        }
+
+        private void read(WireMessage message) {
+            String text = StandardCharsets.UTF_8.decode(message.body()).toString();
+            moveTo(message.queueOffset());
+            model.stored(offset++, text, Long.parseLong(text.substring(0, text.indexOf(' '))));
+            foundMessages = true;
+        }
+
+        private void moveTo(long next) {
+            model.skipped(offset, next, scheduler.millis());
+            offset = next;
+        }
+    }
+}
