@@ -25,6 +25,9 @@ public final class TopicRetention {
     /** The attribute that lists, separated by spaces, the parts of the archive that readers skip. */
     public static final String SKIP = "archive.skip";
 
+    /** All attributes that belong to a topic's retention. */
+    public static final List<String> ALL_ATTRIBUTES = List.of(ATTRIBUTE, RESERVE_TIME, RETENTION_MS, SKIP);
+
     /** The longest period, which is 100 years. */
     public static final long MAX_MS = TimeUnit.DAYS.toMillis(36_500);
 

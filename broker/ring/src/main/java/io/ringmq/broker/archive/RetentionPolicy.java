@@ -12,6 +12,7 @@ import io.ringmq.remoting.message.TopicRetention;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,25 @@ public final class RetentionPolicy {
     }
 
     /**
+     * Returns a replacement for a topic with the attributes of the present retention, except for those that it sets, or
+     * removes as {@code -name}. To drop them would expire the archive.
+     */
+    public TopicConfig keepUnlessNamed(TopicConfig replacement) {
+        TopicConfig existing = view.topic(replacement.name());
+        if (existing == null || !existing.attributes().containsKey(TopicRetention.ATTRIBUTE)) {
+            return replacement;
+        }
+        Map<String, String> attributes = new TreeMap<>(replacement.attributes());
+        for (String name : TopicRetention.ALL_ATTRIBUTES) {
+            String present = existing.attributes().get(name);
+            if (attributes.remove("-" + name) == null && present != null) {
+                attributes.putIfAbsent(name, present);
+            }
+        }
+        return replacement.withAttributes(attributes);
+    }
+
+    /**
      * Returns the requested topic with the retention that a set, changed or removed alias stands for. Below feature
      * level 4, and for a topic that cannot have a retention, an alias is an attribute without effect.
      *
@@ -88,14 +108,17 @@ public final class RetentionPolicy {
      */
     public TopicConfig translateAliases(TopicConfig requested) {
         TopicConfig existing = view.topic(requested.name());
-        if (view.featureLevel() < FeatureLevel.LEVEL_4
-                || reasonUnsupported(requested) != null
-                || changes(requested, existing, TopicRetention.ATTRIBUTE)) {
+        if (view.featureLevel() < FeatureLevel.LEVEL_4 || reasonUnsupported(requested) != null) {
             return requested;
         }
         List<String> changed = TopicRetention.ALIASES.stream()
                 .filter(name -> changes(requested, existing, name))
                 .toList();
+        if (changes(requested, existing, TopicRetention.ATTRIBUTE)) {
+            Map<String, String> attributes = new TreeMap<>(requested.attributes());
+            attributes.keySet().removeIf(name -> TopicRetention.ALIASES.contains(name) && !changed.contains(name));
+            return requested.withAttributes(attributes);
+        }
         if (changed.isEmpty()) {
             return requested;
         }

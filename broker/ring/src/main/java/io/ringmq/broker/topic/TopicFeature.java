@@ -11,6 +11,7 @@ import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.CreationPolicy.Cause;
+import io.ringmq.remoting.body.TopicBodies;
 import io.ringmq.remoting.body.TopicBodies.DeleteListBody;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigTable;
@@ -132,20 +133,28 @@ public final class TopicFeature implements Feature {
     /**
      * Handles UPDATE_AND_CREATE_TOPIC_LIST (18). The entire list is validated first, and nothing changes if any item is
      * invalid.
-     * Lists copy topics between brokers, so the aliases of a retention are stored without effect.
      */
     private void putList(Command request, Responder responder) {
         MoveEpoch.check(request, view.changedSettings());
         List<ProposedRecord> records = new ArrayList<>();
         TopicChecks.requireBounded(TopicConfigList.decode(request.body()).topics())
                 .forEach(topic -> {
-                    records.addAll(creations.topic(
-                            retention.validate(TopicChecks.validate(topic)),
-                            Cause.OPERATOR,
-                            Caller.ofAdmitted(request)));
+                    records.addAll(creations.topic(listed(topic), Cause.OPERATOR, Caller.ofAdmitted(request)));
                     TopicChecks.requireFits(records);
                 });
         propose(request, responder, records);
+    }
+
+    /**
+     * Converts an item of a list, which replaces all attributes but those of a retention. Lists also copy topics between
+     * brokers, so an alias has an effect only if it is written as a change, with a plus or minus sign.
+     */
+    private TopicConfig listed(TopicBodies.TopicConfig item) {
+        TopicConfig config = retention.keepUnlessNamed(TopicChecks.validate(item));
+        boolean changesAlias = TopicRetention.ALIASES.stream()
+                .anyMatch(alias -> item.attributes().containsKey("+" + alias)
+                        || item.attributes().containsKey("-" + alias));
+        return retention.validate(changesAlias ? retention.translateAliases(config) : config);
     }
 
     /**

@@ -319,6 +319,45 @@ class TopicRetentionTest {
     }
 
     @Test
+    void aListOfTopicsChangesARetentionOnlyIfItSaysSo() {
+        node.put("t", "+reserve.time=720,+archive.skip=ab,+owner=shop");
+        node.send("t", 0, 3);
+        node.archiveAndDelete();
+        node.pass(10 * DAY_MS);
+        putList(Map.of());
+        node.pass(0);
+        assertEquals(range(0, 3), node.pullAll("t", 0, "*"));
+        assertEquals(
+                Map.of("reserve.time", "720", "retention", "30d", "archive.skip", "ab"), attributes(node.ring, "t"));
+
+        putList(Map.of("reserve.time", "1", "-archive.skip", ""));
+        assertEquals(
+                Map.of("reserve.time", "1", "retention", "30d"),
+                attributes(node.ring, "t"),
+                "a copied alias has no effect");
+        putList(Map.of("+reserve.time", "480"));
+        assertEquals(Map.of("reserve.time", "480", "retention", "20d"), attributes(node.ring, "t"));
+        putList(Map.of("-reserve.time", ""));
+        assertEquals(Map.of(), attributes(node.ring, "t"));
+    }
+
+    private void putList(Map<String, String> attributes) {
+        TopicBodies.TopicConfig item = TopicRules.with(TopicRules.defaults("t"), 2, 2, true, true, attributes);
+        node.ring
+                .handle(Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, Map.of())
+                        .withBody(new TopicBodies.TopicConfigList(List.of(item)).encode()))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void anAliasDoesNotOutlastTheRetentionThatItSet() {
+        node.put("t", "+reserve.time=720");
+        node.put("t", "+retention=1d");
+        node.put("t", "+reserve.time=720");
+        assertEquals("30d", attributes(node.ring, "t").get("retention"));
+    }
+
+    @Test
     void aRetentionThatCannotBeKeptIsRefusedWithTheWayOut() {
         try (TestRing ring = new TestRing()) {
             assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+retention=73h"));
