@@ -166,11 +166,6 @@ final class GroupRequests {
         return sendBack(queue, message, DELAY_BY_ATTEMPTS);
     }
 
-    /** Sends a message back to the ring that stores it, to be copied to the group's dead-letter topic. */
-    CompletableFuture<Command> sendToDeadLetters(MessageQueue queue, WireMessage message) {
-        return sendBack(queue, message, NO_FURTHER_ATTEMPT);
-    }
-
     private CompletableFuture<Command> sendBack(MessageQueue queue, WireMessage message, int delayLevel) {
         ConsumerSendMessageBackHeader header = new ConsumerSendMessageBackHeader(
                 message.physicalOffset(),
@@ -184,7 +179,11 @@ final class GroupRequests {
     }
 
     private CompletableFuture<Command> call(MessageQueue queue, int code, Header header) {
-        return calls.call(LIMITS, queue.topic(), new Target(queue.brokerName(), Command.request(code, header)));
+        return call(queue, Command.request(code, header));
+    }
+
+    private CompletableFuture<Command> call(MessageQueue queue, Command request) {
+        return calls.call(LIMITS, queue.topic(), new Target(queue.brokerName(), request));
     }
 
     static Command successful(Command response) {
@@ -207,6 +206,22 @@ final class GroupRequests {
         Redelivery(GroupRequests requests, RetryTopicSender retryTopic) {
             this.requests = requests;
             this.retryTopic = retryTopic;
+        }
+
+        /**
+         * Has the ring of a message copy it to the group's dead-letter topic. If the ring refuses, as it does for a
+         * message that has expired since its delivery, this sends the copy.
+         */
+        CompletableFuture<Command> sendToDeadLetters(MessageQueue queue, WireMessage message) {
+            return requests.sendBack(queue, message, NO_FURTHER_ATTEMPT).exceptionallyCompose(failure -> {
+                LOG.info(
+                        "broker {} did not accept message {} of {} as a dead letter; sending a copy: {}",
+                        queue.brokerName(),
+                        message.queueOffset(),
+                        queue.topic(),
+                        failure.toString());
+                return requests.call(queue, retryTopic.deadLetter(message)).thenApply(GroupRequests::successful);
+            });
         }
 
         /** Returns a future that completes when the message is stored for redelivery, and fails if both ways fail. */

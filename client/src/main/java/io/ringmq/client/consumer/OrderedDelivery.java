@@ -139,7 +139,7 @@ final class OrderedDelivery implements QueueDelivery {
             done(call);
             return;
         }
-        context.requests()
+        context.redelivery()
                 .sendToDeadLetters(queue, call.pulled().get(index))
                 .whenCompleteAsync(
                         (response, failure) -> {

@@ -3,11 +3,15 @@ package io.ringmq.client.producer;
 import io.ringmq.client.call.LeaderCalls;
 import io.ringmq.client.compression.CompressedBody;
 import io.ringmq.client.internal.Internal;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.SysFlags;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,15 +43,12 @@ public final class RetryTopicSender {
      */
     public CompletableFuture<SendReceipt> send(WireMessage message) {
         int deliveries = message.reconsumeTimes();
-        Map<String, String> properties = new LinkedHashMap<>(MessageProperties.parse(message.properties()));
-        String id = properties.getOrDefault(PropertyNames.UNIQ_KEY, "");
-        properties.putIfAbsent(PropertyNames.RETRY_TOPIC, message.topic());
-        properties.putIfAbsent(PropertyNames.ORIGIN_MESSAGE_ID, id);
+        Map<String, String> properties = properties(message);
         properties.put(PropertyNames.DELAY, Integer.toString(FIRST_DELAY_LEVEL + deliveries));
-        properties.remove(PropertyNames.TRAN_MSG);
+
         OutgoingMessage copy = new OutgoingMessage(
                 TopicNames.retry(group),
-                id,
+                properties.getOrDefault(PropertyNames.UNIQ_KEY, ""),
                 CompressedBody.plain(message.sysFlag(), message.body(), MAX_BODY_BYTES),
                 MessageProperties.encode(properties),
                 message.flag(),
@@ -55,5 +56,36 @@ public final class RetryTopicSender {
                 0,
                 Priorities.NONE);
         return sender.send(copy, deliveries + 1, TIMEOUT_MS, rotation::next);
+    }
+
+    /**
+     * Returns the request that stores a copy as a dead letter. It is a send to the retry topic with no retries left. The
+     * body stays compressed, so that it fits as the original did.
+     */
+    public Command deadLetter(WireMessage message) {
+        SendMessageHeader header = new SendMessageHeader(
+                group,
+                TopicNames.retry(group),
+                TopicNames.AUTO_CREATE_TEMPLATE,
+                1,
+                0,
+                message.sysFlag() & (SysFlags.COMPRESSED | SysFlags.COMPRESSION_TYPE_MASK),
+                message.bornTimestampMs(),
+                message.flag(),
+                MessageProperties.encode(properties(message)),
+                Math.max(1, message.reconsumeTimes() + 1),
+                false,
+                0,
+                false);
+        return Command.request(RequestCode.SEND_MESSAGE_V2, header)
+                .withBody(message.body().duplicate());
+    }
+
+    private static Map<String, String> properties(WireMessage message) {
+        Map<String, String> properties = new LinkedHashMap<>(MessageProperties.parse(message.properties()));
+        properties.putIfAbsent(PropertyNames.RETRY_TOPIC, message.topic());
+        properties.putIfAbsent(PropertyNames.ORIGIN_MESSAGE_ID, properties.getOrDefault(PropertyNames.UNIQ_KEY, ""));
+        properties.remove(PropertyNames.TRAN_MSG);
+        return properties;
     }
 }

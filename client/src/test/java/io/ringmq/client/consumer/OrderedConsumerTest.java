@@ -10,10 +10,14 @@ import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Responder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +103,32 @@ class OrderedConsumerTest extends ConsumerFixture {
                         .map(ConsumerSendMessageBackHeader::parse)
                         .map(back -> back.physicalOffset() + " at " + back.delayLevel())
                         .toList());
+    }
+
+    @Test
+    void aMessageThatTheRingNoLongerHasBecomesADeadLetterAsACopy() throws Exception {
+        broker.node()
+                .on(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        (request, responder) ->
+                                responder.reply(request.reply(ResponseCode.SYSTEM_ERROR, "no message starts at 1000")))
+                .on(
+                        RequestCode.SEND_MESSAGE_V2,
+                        (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, null)));
+        store("a", "b");
+        open(ordered()
+                .maxReconsumeTimes(1)
+                .listener(message -> failing(message, "a", 20))
+                .start());
+        assertEquals(List.of("a0", "a1", "b0"), next(3));
+
+        Command copy = requests(RequestCode.SEND_MESSAGE_V2).get(0);
+        SendMessageHeader header = SendMessageHeader.parse(copy);
+        assertEquals("%RETRY%cg", header.topic());
+        assertEquals(1, header.reconsumeTimes());
+        assertEquals(0, header.maxReconsumeTimes());
+        assertEquals("T", MessageProperties.find(header.properties(), PropertyNames.RETRY_TOPIC));
+        assertEquals(StandardCharsets.UTF_8.encode("a"), copy.body());
     }
 
     @Test

@@ -278,7 +278,7 @@ final class MessageBrowser {
      */
     LoggedMessage locate(MessageQuery query) {
         ByteBuffer logged = stored.at(query.topic(), query.position());
-        QueueEntry archived = logged == null && query.position() < log.startOffset()
+        QueueEntry archived = logged == null && view.queues().isOnlyArchived(query.topic(), query.position())
                 ? view.queues().archivedAt(query.topic(), query.position())
                 : null;
         ByteBuffer bytes = archived == null ? logged : archived.row();

@@ -1,6 +1,7 @@
 package io.ringmq.broker.send;
 
 import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
@@ -10,8 +11,10 @@ import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.QueueStore;
 import io.ringmq.broker.state.RetryPolicy;
 import io.ringmq.broker.timer.DelayedMessageRecords;
 import io.ringmq.broker.topic.TopicResolver;
@@ -22,12 +25,12 @@ import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a message that a consumer failed to process. The leader stores a copy in the group's retry topic, at a delay
@@ -41,36 +44,36 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
     private final Proposals proposals;
     private final TopicResolver topics;
     private final StoredMessages stored;
+    private final QueueStore queues;
     private final MessageRecords records;
     private final DelayedMessageRecords later;
     private final RandomGenerator random;
     private final TopicRights rights;
 
-    SendBackOperation(
-            Proposals proposals,
-            TopicResolver topics,
-            StoredMessages stored,
-            DelayedMessageRecords later,
-            RandomGenerator random,
-            TopicRights rights) {
-        this.proposals = proposals;
-        this.topics = topics;
-        this.stored = stored;
+    SendBackOperation(RingServices ring, DelayedMessageRecords later) {
+        this.proposals = ring.proposals();
+        this.topics = ring.topics();
+        this.stored = ring.stored();
+        this.queues = ring.view().queues();
         this.records = later.records();
         this.later = later;
-        this.random = random;
-        this.rights = rights;
+        this.random = ring.runtime().random();
+        this.rights = ring.rights();
     }
 
     @Override
     public void run(Call call, SendBackRequest request, Outcome<Done> outcome) {
+        ColdReadException.runOrRepeat(() -> sendBack(call, request, outcome), outcome::failed);
+    }
+
+    private void sendBack(Call call, SendBackRequest request, Outcome<Done> outcome) {
         proposals.requireDiskSpace();
         GroupConfig group = group(topics, request.consumerGroup());
         if (group.retryQueues() <= 0) {
             outcome.done(Done.DONE);
             return;
         }
-        WireMessage original = original(request.topic(), request.physicalOffset());
+        WireMessage original = original(call, request);
         rights.require(call, original.topic(), Action.SUB);
         boolean dead = isDead(request, group, original);
         TopicResolver.ResolvedTopic topic = dead
@@ -105,8 +108,22 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
         return group;
     }
 
-    private WireMessage original(@Nullable String topic, long physicalOffset) {
+    /**
+     * Searches the archive only for a dead letter, because that may fetch a block of each queue. A consumer that asks
+     * for a retry sends a copy itself after a refusal.
+     */
+    private WireMessage original(Call call, SendBackRequest request) {
+        String topic = request.topic();
+        long physicalOffset = request.physicalOffset();
         ByteBuffer bytes = stored.at(topic, physicalOffset);
+        if (bytes == null
+                && topic != null
+                && request.delayLevel() < 0
+                && queues.isOnlyArchived(topic, physicalOffset)) {
+            rights.require(call, topic, Action.SUB);
+            QueueEntry archived = queues.archivedAt(topic, physicalOffset);
+            bytes = archived == null ? null : archived.row();
+        }
         if (bytes == null) {
             throw new RefusedException(
                     Reason.BAD_REQUEST, "look message by offset failed, no message starts at " + physicalOffset);

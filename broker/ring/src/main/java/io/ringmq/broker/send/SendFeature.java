@@ -83,7 +83,7 @@ public final class SendFeature implements Feature {
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
                 ring.throttle());
-        sendBacks = new SendBackOperation(proposals, topics, stored, later, runtime.random(), rights);
+        sendBacks = new SendBackOperation(ring, later);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());
         producerLimit = new ProducerLimitUpdates(proposals, memory, runtime);

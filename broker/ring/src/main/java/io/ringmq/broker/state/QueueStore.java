@@ -236,6 +236,12 @@ public final class QueueStore implements QueueView {
         return archived == null ? firstFrom(topic, queueId, physicalOffset) : archived.firstFrom(physicalOffset);
     }
 
+    /** Returns whether a message of a topic at a physical offset could only be in the archive. */
+    public boolean isOnlyArchived(String topicName, long physicalOffset) {
+        Topic topic = catalog.find(topicName);
+        return topic != null && topic.retained() != null && isBeforeLogStart(physicalOffset);
+    }
+
     /** Returns the archived message that was at a physical offset, or null. This may fetch a block of each queue. */
     public @Nullable QueueEntry archivedAt(String topic, long physicalOffset) {
         for (int queueId : usedQueues(topic)) {

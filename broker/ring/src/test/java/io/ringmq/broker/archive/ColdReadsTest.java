@@ -18,6 +18,7 @@ import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.SearchOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
+import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
@@ -158,6 +159,31 @@ class ColdReadsTest {
         node.restart(true);
         node.timer.advance(GroupClient.INVISIBLE_MS + 500);
         assertEquals(List.of(held), new GroupClient(node.ring, "g").texts("t"));
+    }
+
+    @Test
+    void anArchivedMessageCanBeSentBackAsADeadLetter() {
+        long position = entries.get(42).physicalOffset();
+        sendBack(position, 0).response(ResponseCode.SYSTEM_ERROR);
+        assertEquals(0, node.fetches, "for a retry, the consumer sends a copy itself");
+
+        node.failStore();
+        sendBack(position, -1).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        node.mendStore();
+        node.timer.advance(1_000);
+        sendBack(position + 1, -1).response(ResponseCode.SYSTEM_ERROR);
+        sendBack(position, -1).response(ResponseCode.SUCCESS);
+        assertEquals(
+                List.of("42 " + "x".repeat(1_000)),
+                node.ring.messages(TopicNames.deadLetter("cg")).stream()
+                        .map(TestRing::text)
+                        .toList());
+    }
+
+    private Reply sendBack(long position, int delayLevel) {
+        return node.ring.handle(
+                RequestCode.CONSUMER_SEND_MSG_BACK,
+                new ConsumerSendMessageBackHeader(position, "cg", delayLevel, null, "t", false, 16));
     }
 
     @Test
