@@ -13,6 +13,7 @@ import { SendMessage } from "./send";
 
 const QUEUES = { type: "number", min: 1, max: 65_536, required: true } as const;
 const RING = "ring ";
+const RETENTION = "ringmq.retention";
 
 const Retention = ({ period }: { period?: string }) => (
   <Input label="Retention, such as 30d" name="retention" defaultValue={period} placeholder={t("That of the ring")} />
@@ -91,7 +92,7 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
   });
   function retention(values: Values) {
     const period = values.retention?.trim() ?? "";
-    return period === (config.attributes.retention ?? "") ? undefined : period || "default";
+    return period === (config.attributes[RETENTION] ?? "") ? undefined : period || "default";
   }
   function warning(values: Values) {
     if (retention(values)) return t("Messages that are older than the new retention are removed at once.");
@@ -120,7 +121,7 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
       <div class="fields">
         <Input label="Queues for writing" name="writeQueues" defaultValue={config.writeQueues} {...QUEUES} />
         <Input label="Queues for reading" name="readQueues" defaultValue={config.readQueues} {...QUEUES} />
-        <Retention period={config.attributes.retention} />
+        <Retention period={config.attributes[RETENTION]} />
       </div>
       <Check name="writable" label={t("Producers may send")} checked={config.writable} />
       <Check name="readable" label={t("Consumers may receive")} checked={config.readable} />
@@ -160,7 +161,7 @@ function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
 
 const otherAttributes = ({ attributes }: TopicConfig) =>
   Object.entries(attributes)
-    .filter(([name]) => name !== "deduplication" && name !== "retention")
+    .filter(([name]) => name !== "deduplication" && name !== RETENTION)
     .map(([name, value]) => `${name}=${value}`)
     .join(", ");
 
@@ -174,7 +175,7 @@ export const TopicSettings = ({ name }: { name: string }) => (
       column("Producers may send", (config) => yesNo(config.writable)),
       column("Consumers may receive", (config) => yesNo(config.readable)),
       column("Deduplication", (config) => yesNo(config.deduplication)),
-      column("Retention", (config) => config.attributes.retention ?? t("That of the ring")),
+      column("Retention", (config) => config.attributes[RETENTION] ?? t("That of the ring")),
       column("Attributes", (config) => otherAttributes(config) || "–"),
     ]}
   />

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The topic attributes that set how long a topic keeps its messages, and the syntax of their values. */
 public final class TopicRetention {
-    /** The attribute with the period, such as {@code 30d}. */
-    public static final String ATTRIBUTE = "retention";
+    /** The attribute with the period, such as {@code 30d}. Its prefix keeps it apart from attributes that topics already have. */
+    public static final String ATTRIBUTE = "ringmq.retention";
 
     /** RocketMQ's attribute, in hours. -1 stands for the retention of the ring. */
     public static final String RESERVE_TIME = "reserve.time";

@@ -29,9 +29,9 @@ class RetentionPeriodTest {
 
     @Test
     void anotherPeriodRemovesTheAliases() {
-        Map<String, String> attributes = Map.of("retention", "24h", "reserve.time", "24", "owner", "shop");
+        Map<String, String> attributes = Map.of("ringmq.retention", "24h", "reserve.time", "24", "owner", "shop");
         assertEquals(attributes, TopicRetention.with(attributes, "1d"));
-        assertEquals(Map.of("retention", "2d", "owner", "shop"), TopicRetention.with(attributes, "2d"));
+        assertEquals(Map.of("ringmq.retention", "2d", "owner", "shop"), TopicRetention.with(attributes, "2d"));
         assertEquals(Map.of("owner", "shop"), TopicRetention.with(attributes, null));
     }
 }

@@ -95,7 +95,7 @@ class ManagingCommandsIT {
         ringmq.ok("topic create cmd-kept -q 1 --retention 90m");
         producer.send(Message.of("cmd-kept", "one"));
         JsonNode topic = ringmq.json("topic describe cmd-kept");
-        assertEquals("90m", topic.at("/settings/0/attributes/retention").asText());
+        assertEquals("90m", topic.at("/settings/0/attributes/ringmq.retention").asText());
         assertTrue(
                 topic.get("localBytes").asLong() > 0
                         && topic.get("archivedBytes").asLong() == 0,

@@ -117,7 +117,7 @@ final class TopicActions {
     }
 
     private static UnaryOperator<Map<String, String>> retention(Parameters params) {
-        String period = params.text(TopicRetention.ATTRIBUTE, "");
+        String period = params.text("retention", "");
         if (period.isEmpty()) {
             return attributes -> attributes;
         }

@@ -163,8 +163,11 @@ public final class RetentionPolicy {
      */
     public TopicConfig validate(TopicConfig requested) {
         String period = requested.attributes().get(TopicRetention.ATTRIBUTE);
-        if (period == null || !changes(requested, view.topic(requested.name()), TopicRetention.ATTRIBUTE)) {
+        if (period == null) {
             return requested;
+        }
+        if (!changes(requested, view.topic(requested.name()), TopicRetention.ATTRIBUTE)) {
+            return requireInEffect(requested);
         }
         long retentionMs;
         try {
@@ -187,6 +190,17 @@ public final class RetentionPolicy {
                     + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime");
         }
         return requested;
+    }
+
+    /** Refuses to confirm a retention that an earlier release has only stored. Writing it again would not apply it. */
+    private TopicConfig requireInEffect(TopicConfig topic) {
+        if (view.archive().topic(topic.name()) == null) {
+            throw invalid("the retention of topic " + topic.name()
+                    + " has no effect, because it was set under an earlier release;"
+                    + " remove it with 'ringmq topic change " + topic.name()
+                    + " --retention default', and then set it again");
+        }
+        return topic;
     }
 
     private static @Nullable String reasonUnsupported(TopicConfig topic) {

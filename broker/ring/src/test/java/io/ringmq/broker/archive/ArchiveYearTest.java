@@ -141,8 +141,8 @@ class ArchiveYearTest {
         for (int topic = 0; topic < TOPICS; topic++) {
             TopicConfig config = TopicConfig.of("t" + topic, QUEUES);
             List<ProposedRecord> records = new ArrayList<>();
-            records.add(
-                    Records.putTopic(rounds == 0 ? config : config.withAttributes(Map.of("retention", "365d")), false));
+            records.add(Records.putTopic(
+                    rounds == 0 ? config : config.withAttributes(Map.of("ringmq.retention", "365d")), false));
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 records.add(Records.message(WireMessages.message(config.name(), queueId, START_MS, "")));
             }

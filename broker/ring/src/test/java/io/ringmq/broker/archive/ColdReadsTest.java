@@ -50,7 +50,7 @@ class ColdReadsTest {
 
     @BeforeEach
     void archive() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, ARCHIVED);
         entries.addAll(node.ring.view().read("t", 0, 0, ARCHIVED));
         node.archiveAndDelete();

@@ -12,6 +12,8 @@ import io.ringmq.backup.store.MemoryObjectStore.Call;
 import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.retention.BackupHold;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.CatalogBodies;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.body.TopicBodies;
@@ -20,6 +22,7 @@ import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.QueryHeaders.ViewMessageHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -61,7 +64,7 @@ class TopicRetentionTest {
 
     @Test
     void aShortRetentionHidesMessagesFromEveryReaderOnTimeAndUploadsNothing() {
-        node.put("t", "+retention=1m");
+        node.put("t", "+ringmq.retention=1m");
         node.ring.send("t", "old", "KEYS\1k\2").response(ResponseCode.SUCCESS);
         long position = node.ring.view().read("t", 0, 0, 1).get(0).physicalOffset();
         node.timer.advance(30_000);
@@ -96,10 +99,10 @@ class TopicRetentionTest {
         node.send("t", 0, 3);
         node.timer.advance(120_000);
         node.send("t", 0, 1);
-        node.put("t", "+retention=1m");
+        node.put("t", "+ringmq.retention=1m");
         node.timer.advance(10);
         assertEquals(3, minOffset("t"));
-        node.put("t", "-retention");
+        node.put("t", "-ringmq.retention");
         node.pass(DAY_MS);
         node.restart(true);
         assertEquals(3, minOffset("t"));
@@ -107,7 +110,7 @@ class TopicRetentionTest {
 
     @Test
     void aWallClockThatIsAheadForHoursExpiresNothing() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 3);
         node.archiveAndDelete();
         node.ring.setForwardMs = 365 * DAY_MS;
@@ -124,7 +127,7 @@ class TopicRetentionTest {
 
     @Test
     void aMessageFromThePastAtTheStartOfTheLogDoesNotExpireTheArchive() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 3);
         node.archiveAndDelete();
         node.pass(20 * DAY_MS);
@@ -141,7 +144,7 @@ class TopicRetentionTest {
     @Test
     void aResetOfTheRingsRetentionHoldsTheLogAtOnce() {
         setFileReservedTime("720");
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 1);
         node.endSegment();
         assertEquals(BackupHold.NONE, node.ring.ring().uploadHold());
@@ -162,7 +165,7 @@ class TopicRetentionTest {
         node.send("t", 0, 5);
         node.endSegment();
         node.failStore();
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         assertEquals(0, node.ring.ring().uploadHold().fromOffset());
         node.archiveAndDelete();
         assertEquals(0, node.ring.group().log().startOffset());
@@ -179,7 +182,7 @@ class TopicRetentionTest {
 
     @Test
     void aShorterRetentionOfTheRingMovesATopicIntoTheArchive() {
-        node.put("t", "+retention=1d");
+        node.put("t", "+ringmq.retention=1d");
         node.send("t", 0, 5);
         node.endSegment();
         assertEquals(List.of(), node.packs());
@@ -192,7 +195,7 @@ class TopicRetentionTest {
     @Test
     void aRoundSplitsIntoPacksThatFitTheMemory() {
         node.ring.heapBytes = 16 << 20;
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         Random random = new Random(1);
         byte[] body = new byte[50_000];
         for (int i = 0; i < 18; i++) {
@@ -213,7 +216,7 @@ class TopicRetentionTest {
 
     @Test
     void aFullIndexStopsTheUploadsAndKeepsTheLog() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 1);
         node.ring.diskBytes = 100;
         node.archiveAndDelete();
@@ -226,7 +229,7 @@ class TopicRetentionTest {
         node.send("t", 0, 1);
         node.archiveAndDelete();
         assertEquals(1, node.packs().size());
-        node.put("t", "+retention=4d");
+        node.put("t", "+ringmq.retention=4d");
         node.pass(4 * DAY_MS);
         node.send("t", 0, 1);
         node.archiveAndDelete();
@@ -236,7 +239,7 @@ class TopicRetentionTest {
 
     @Test
     void expiredPacksLeaveTheStoreAfterTheWindowOfTheBackup() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 3);
         node.send("t", 1, 3);
         node.archiveAndDelete();
@@ -258,7 +261,7 @@ class TopicRetentionTest {
         assertNotEquals(first, node.packs());
         assertEquals(range(3, 6), node.pullAll("t", 3, "*"));
 
-        node.put("t", "-retention");
+        node.put("t", "-ringmq.retention");
         node.pass(0);
         node.pass(ArchivingRing.KEEP_EXPIRED_MS);
         assertEquals(List.of(), node.packs());
@@ -267,14 +270,14 @@ class TopicRetentionTest {
 
     @Test
     void aRecreatedTopicHasNothingOfTheOldOne() {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 5);
         node.archiveAndDelete();
         node.pullAll("t", 0, "*");
         node.ring
                 .handle(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicHeader("t"))
                 .response(ResponseCode.SUCCESS);
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 2);
         node.archiveAndDelete();
         node.pass(ArchivingRing.KEEP_EXPIRED_MS);
@@ -284,7 +287,7 @@ class TopicRetentionTest {
 
     @Test
     void orphansAreSweptAndForeignObjectsStay() throws IOException {
-        node.put("t", "+retention=30d");
+        node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 5);
         node.faults = (call, name, effect) -> {
             if (call == Call.PUT) {
@@ -308,9 +311,9 @@ class TopicRetentionTest {
     @Test
     void theAttributesOfRocketMqAndKafkaSetTheRetention() {
         node.put("t", "+reserve.time=720");
-        assertEquals(Map.of("reserve.time", "720", "retention", "30d"), attributes(node.ring, "t"));
+        assertEquals(Map.of("reserve.time", "720", "ringmq.retention", "30d"), attributes(node.ring, "t"));
         node.put("t", "+retention.ms=90001");
-        assertEquals(Map.of("retention.ms", "90001", "retention", "91s"), attributes(node.ring, "t"));
+        assertEquals(Map.of("retention.ms", "90001", "ringmq.retention", "91s"), attributes(node.ring, "t"));
         node.put("t", "-retention.ms");
         assertEquals(Map.of(), attributes(node.ring, "t"));
         node.put("t", "+reserve.time=-1");
@@ -328,15 +331,16 @@ class TopicRetentionTest {
         node.pass(0);
         assertEquals(range(0, 3), node.pullAll("t", 0, "*"));
         assertEquals(
-                Map.of("reserve.time", "720", "retention", "30d", "archive.skip", "ab"), attributes(node.ring, "t"));
+                Map.of("reserve.time", "720", "ringmq.retention", "30d", "archive.skip", "ab"),
+                attributes(node.ring, "t"));
 
         putList(Map.of("reserve.time", "1", "-archive.skip", ""));
         assertEquals(
-                Map.of("reserve.time", "1", "retention", "30d"),
+                Map.of("reserve.time", "1", "ringmq.retention", "30d"),
                 attributes(node.ring, "t"),
                 "a copied alias has no effect");
         putList(Map.of("+reserve.time", "480"));
-        assertEquals(Map.of("reserve.time", "480", "retention", "20d"), attributes(node.ring, "t"));
+        assertEquals(Map.of("reserve.time", "480", "ringmq.retention", "20d"), attributes(node.ring, "t"));
         putList(Map.of("-reserve.time", ""));
         assertEquals(Map.of(), attributes(node.ring, "t"));
     }
@@ -352,29 +356,53 @@ class TopicRetentionTest {
     @Test
     void anAliasDoesNotOutlastTheRetentionThatItSet() {
         node.put("t", "+reserve.time=720");
-        node.put("t", "+retention=1d");
+        node.put("t", "+ringmq.retention=1d");
         node.put("t", "+reserve.time=720");
-        assertEquals("30d", attributes(node.ring, "t").get("retention"));
+        assertEquals("30d", attributes(node.ring, "t").get("ringmq.retention"));
     }
 
     @Test
     void aRetentionThatCannotBeKeptIsRefusedWithTheWayOut() {
         try (TestRing ring = new TestRing()) {
-            assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+retention=73h"));
+            assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=73h"));
             assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+reserve.time=73"));
-            assertRefused("such as 30d", ArchivingRing.put(ring, "t", 1, "+retention=0s"));
+            assertRefused("such as 30d", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=0s"));
             assertRefused("number of hours", ArchivingRing.put(ring, "t", 1, "+reserve.time=1d"));
-            assertRefused("compacted", ArchivingRing.put(ring, "t", 1, "+retention=1h,+cleanup.policy=COMPACTION"));
-            assertRefused("dead letters", ArchivingRing.put(ring, "%DLQ%g", 1, "+retention=1h"));
+            assertRefused(
+                    "compacted", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h,+cleanup.policy=COMPACTION"));
+            assertRefused("dead letters", ArchivingRing.put(ring, "%DLQ%g", 1, "+ringmq.retention=1h"));
             assertNull(ring.view().topic("t"));
-            ArchivingRing.put(ring, "t", 1, "+retention=3d").response(ResponseCode.SUCCESS);
+            ArchivingRing.put(ring, "t", 1, "+ringmq.retention=3d").response(ResponseCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void anAttributeNamedRetentionBelongsToItsUser() {
+        node.put("t", "+retention=gold");
+        node.put("t", "+retention=1s");
+        node.send("t", 0, 1);
+        node.pass(0);
+        assertEquals(0, minOffset("t"));
+    }
+
+    @Test
+    void aRetentionThatAnEarlierReleaseHasStoredIsNotConfirmed() {
+        try (TestRing ring = TestRing.upgraded(null)) {
+            ring.propose(Records.putTopic(
+                    TopicConfig.of("t", 1).withAttributes(Map.of(TopicRetention.ATTRIBUTE, "1h")), false));
+            ring.raiseLevel();
+            assertRefused("--retention default", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h"));
+            ArchivingRing.put(ring, "t", 1, "-ringmq.retention").response(ResponseCode.SUCCESS);
+            ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h").response(ResponseCode.SUCCESS);
+            ArchivingRing.put(ring, "t", 2, "+ringmq.retention=1h").response(ResponseCode.SUCCESS);
+            assertNull(ring.ring().archive().status().ignoredTopics());
         }
     }
 
     @Test
     void anAttributeFromBeforeTheUpgradeHasNoEffectUntilTheRetentionIsSet() {
         try (TestRing ring = TestRing.upgraded(null)) {
-            assertRefused("feature level 4", ArchivingRing.put(ring, "t", 1, "+retention=1h"));
+            assertRefused("feature level 4", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h"));
             ArchivingRing.put(ring, "t", 1, "+retention.ms=1000").response(ResponseCode.SUCCESS);
             ring.send("t", "old", "").response(ResponseCode.SUCCESS);
             ring.raiseLevel();
@@ -392,7 +420,7 @@ class TopicRetentionTest {
                     .response(ResponseCode.SUCCESS);
             assertEquals(old.attributes(), attributes(node.ring, "t"), "nor in a ring to which the topic is extended");
 
-            ArchivingRing.put(ring, "t", 2, "+retention=1s").response(ResponseCode.SUCCESS);
+            ArchivingRing.put(ring, "t", 2, "+ringmq.retention=1s").response(ResponseCode.SUCCESS);
             ring.timer.advance(100);
             assertEquals(1, ring.view().minOffset("t", 0));
             assertNull(ring.ring().archive().status().ignoredTopics());

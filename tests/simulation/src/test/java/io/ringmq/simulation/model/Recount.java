@@ -93,7 +93,7 @@ public final class Recount {
             int reserved = Math.max(topic.writeQueues(), Math.min(topic.readQueues(), 256));
             add(budget, topicBytes(name, reserved));
             topic.attributes().forEach((key, value) -> add(budget, 104 + 2L * (key.length() + value.length())));
-            add(budget, topic.attributes().containsKey("retention") ? 256 + 32L * reserved : 0);
+            add(budget, topic.attributes().containsKey("ringmq.retention") ? 256 + 32L * reserved : 0);
             // A queue that has had messages is charged with its slot, even if the topic has lost it.
             int used = usedQueues.getOrDefault(topic.id(), 0);
             allow(budget, used == 0 ? 0 : Math.max(0, 92L * used + 4 - 88L * reserved));
