@@ -1,6 +1,5 @@
 package io.ringmq.broker.archive;
 
-import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.retention.BackupHold;
@@ -10,7 +9,6 @@ import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.ArchiveState;
-import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.time.Timer;
@@ -18,6 +16,7 @@ import io.ringmq.remoting.transport.MemoryPlan.Share;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.store.commitlog.CommitLog;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * no request, and does nothing in a ring in which no topic ever had a retention.
  */
 public final class ArchiveFeature implements Feature {
-    private static final int INDEX_PERCENT = 10;
 
     /** The part of the archive's memory in which a pack is built, as a divisor. */
     private static final int PACK_DIVISOR = 4;
@@ -42,6 +40,7 @@ public final class ArchiveFeature implements Feature {
     private final ArchiveState state;
     private final @Nullable ArchiveTarget target;
     private final RetentionPolicy policy;
+    private final IndexBudget indexBudget;
     private final DamageReport damage;
     private final BlockCache cache;
     private final ColdReads reads;
@@ -63,6 +62,7 @@ public final class ArchiveFeature implements Feature {
         PackStore packs = new PackStore(
                 target == null ? null : target.store(), ring.group().name(), view.history());
         policy = new RetentionPolicy(view, settings, target != null);
+        indexBudget = new IndexBudget(ring.proposals().budgets(), state, policy);
         damage = new DamageReport(view, packs);
         memoryBytes = ring.proposals().budgets().borrowHeap(Share.ARCHIVE, this::usedMemoryBytes);
         cache = new BlockCache(this::cacheBytes, runtime.uptimeMs());
@@ -83,19 +83,11 @@ public final class ArchiveFeature implements Feature {
     }
 
     private Archiver makeArchiver(PackStore packs) {
-        Budget index = ring.proposals()
-                .budgets()
-                .ofDisk(
-                        "archive index",
-                        INDEX_PERCENT,
-                        "shorten the retention of topics with many queues",
-                        new ByteUsage(this::indexBytes, topic -> 0));
-        ArchiveRounds.Limits limits = new ArchiveRounds.Limits(this::packBytes, index);
         long keepMs = target == null ? 0 : target.keepExpiredMs();
         return new Archiver(
                 ring,
                 List.of(
-                        term -> new ArchiveRounds(term, ring, policy, packs, limits),
+                        term -> new ArchiveRounds(term, ring, policy, packs, this::packBytes),
                         term -> new ArchiveSweep(term, state, packs, damage, keepMs)));
     }
 
@@ -121,11 +113,8 @@ public final class ArchiveFeature implements Feature {
         return cache.bytes() + (state.holdOffset() == ArchiveState.NO_HOLD ? 0 : packBytes());
     }
 
-    private long indexBytes() {
-        return ArchiveRounds.INDEX_BYTES_PER_BLOCK
-                * state.topics().stream()
-                        .mapToLong(topic -> topic.extent().blocks())
-                        .sum();
+    public IndexBudget indexBudget() {
+        return indexBudget;
     }
 
     public RetentionPolicy policy() {
@@ -144,8 +133,7 @@ public final class ArchiveFeature implements Feature {
 
     /** Returns the part of the log that retention must keep. */
     public BackupHold hold() {
-        // A change of fileReservedTime may have made topics outlast the log, and the leader has yet to hold it for
-        // them.
+        // A change of fileReservedTime can make topics outlast the log before the leader holds it for them.
         boolean lacksHold = target != null
                 && policy.outlastingLog().anyMatch(topic -> topic.retentionMs() <= state.holdLogRetentionMs());
         return new BackupHold(lacksHold ? 0 : state.holdOffset(), target != null && target.allowsGaps());
@@ -193,8 +181,10 @@ public final class ArchiveFeature implements Feature {
             return "the retention of " + unkept + " is longer than fileReservedTime, and this node has no store;"
                     + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime";
         }
-        String failure = archiver.problem();
-        return failure != null ? failure : reads.problem();
+        return Stream.of(archiver.problem(), reads.problem(), indexBudget.problem())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private static @Nullable String names(Stream<String> topics) {

@@ -1,7 +1,6 @@
 package io.ringmq.broker.archive;
 
-import io.ringmq.broker.budget.Budget;
-import io.ringmq.broker.budget.ByteCost;
+import io.ringmq.broker.message.DamagedMessageException;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.ArchiveCommand;
 import io.ringmq.broker.state.ArchiveState;
@@ -13,6 +12,7 @@ import io.ringmq.store.commitlog.FramePosition;
 import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,15 +20,22 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Archives the log in rounds. A round is due when a segment is full, because retention deletes only such segments. It
  * uploads the packs of one topic after another, and then lets the replicas delete the log that it has covered. Each
  * queue continues at the end of its archive, so a round can be abandoned and repeated at any point.
+ *
+ * <p>A queue stops at a message that is damaged in the log, and holds the log from there. The round goes on with the
+ * other queues, and is repeated until the message is repaired, expired or skipped.
  */
 final class ArchiveRounds implements Duty {
-    /** The disk space that a block takes in the index, including its part of a pack's entry. */
-    static final int INDEX_BYTES_PER_BLOCK = 64;
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveRounds.class);
+
+    /** The pause before a round that has met damage is repeated. */
+    private static final long REPEAT_MS = 10_000;
 
     private static final int READ_ENTRIES = 512;
 
@@ -37,7 +44,7 @@ final class ArchiveRounds implements Duty {
     private final SharedState view;
     private final RetentionPolicy policy;
     private final PackStore packs;
-    private final Limits limits;
+    private final LongSupplier packBytes;
 
     /** The topics that the current round has not finished. */
     private final Deque<RetainedTopic> topics = new ArrayDeque<>();
@@ -48,19 +55,24 @@ final class ArchiveRounds implements Duty {
     private @Nullable Goal goal;
     private boolean finished = true;
 
-    /** The limits on the size of a pack and of the index. */
-    record Limits(LongSupplier packBytes, Budget index) {}
+    /** The first message in the log that the current or last round could not read. */
+    private @Nullable Damage damage;
+
+    private @Nullable String problem;
+    private long repeatAtMs;
+
+    private record Damage(RetainedTopic topic, int queueId, QueueEntry entry) {}
 
     /** What a round covers: the log before an offset, for the retentions of a revision and that of the log. */
     private record Goal(long revision, long logRetentionMs, long endOffset) {}
 
-    ArchiveRounds(long term, RingServices ring, RetentionPolicy policy, PackStore packs, Limits limits) {
+    ArchiveRounds(long term, RingServices ring, RetentionPolicy policy, PackStore packs, LongSupplier packBytes) {
         this.term = term;
         this.ring = ring;
         this.view = ring.view();
         this.policy = policy;
         this.packs = packs;
-        this.limits = limits;
+        this.packBytes = packBytes;
     }
 
     /** Returns the end of the full segments whose messages are all in their queues. */
@@ -79,7 +91,12 @@ final class ArchiveRounds implements Duty {
 
     @Override
     public boolean isDue(long nowMs) {
-        return !finished || !currentGoal().equals(goal);
+        return !finished || !currentGoal().equals(goal) || (damage != null && nowMs >= repeatAtMs);
+    }
+
+    @Override
+    public @Nullable String problem() {
+        return problem;
     }
 
     @Override
@@ -90,8 +107,7 @@ final class ArchiveRounds implements Duty {
         }
         RetainedTopic topic = topics.peekFirst();
         if (topic == null) {
-            finished = true;
-            return hold(current, current.endOffset);
+            return finish(current, nowMs);
         }
         ProposedRecord record = upload(topic, current.endOffset);
         if (queues.isEmpty()) {
@@ -105,20 +121,47 @@ final class ArchiveRounds implements Duty {
         Goal next = currentGoal();
         goal = next;
         policy.outlastingLog().filter(policy::isArchived).forEach(topics::add);
-        finished = topics.isEmpty();
-        long first = finished ? ArchiveState.NO_HOLD : next.endOffset;
+        finished = false;
+        damage = null;
+        if (topics.isEmpty()) {
+            finished = true;
+            problem = null;
+            return hold(next, ArchiveState.NO_HOLD);
+        }
+        long first = next.endOffset;
         for (RetainedTopic topic : topics) {
             for (int queueId : view.usedQueues(topic.name())) {
                 for (QueueEntry entry : pending(topic, queueId, topic.archivedEnd(queueId), 1)) {
-                    first = Math.min(
-                            first,
-                            entry.physicalOffset()
-                                    - entry.physicalOffset()
-                                            % ring.group().log().segmentBytes());
+                    first = Math.min(first, segmentOf(entry));
                 }
             }
         }
         return hold(next, first);
+    }
+
+    private @Nullable ProposedRecord finish(Goal reached, long nowMs) {
+        finished = true;
+        repeatAtMs = nowMs + REPEAT_MS;
+        problem = damage == null ? null : describe(damage);
+        return hold(reached, damage == null ? reached.endOffset : segmentOf(damage.entry));
+    }
+
+    private String describe(Damage found) {
+        return "the message at offset " + found.entry.queueOffset() + " in queue " + found.queueId + " of topic "
+                + found.topic.name()
+                + " is damaged in the log, and no replica has supplied a copy, so the log is kept from there;"
+                + " start the other nodes, or give up the topic's damaged messages in this segment with: "
+                + DamageReport.skipCommand(found.topic, label(found.entry));
+    }
+
+    /** Returns the name, in the attribute {@code archive.skip}, of the damaged messages in the segment of an entry. */
+    private String label(QueueEntry entry) {
+        return "log-" + segmentOf(entry);
+    }
+
+    private long segmentOf(QueueEntry entry) {
+        return entry.physicalOffset()
+                - entry.physicalOffset() % ring.group().log().segmentBytes();
     }
 
     private @Nullable ProposedRecord hold(Goal of, long offset) {
@@ -144,22 +187,16 @@ final class ArchiveRounds implements Duty {
         if (queues.isEmpty()) {
             Arrays.stream(view.usedQueues(topic.name())).forEach(queues::add);
         }
-        PackBuilder pack = new PackBuilder(topic.extent().end(), limits.packBytes.getAsLong());
+        PackBuilder pack = new PackBuilder(topic.extent().end(), packBytes.getAsLong());
         while (!queues.isEmpty() && addQueue(pack, topic, queues.getFirst(), endOffset)) {
             queues.removeFirst();
         }
         if (pack.blocks().isEmpty()) {
             return null;
         }
-        ByteCost cost = limits.index.cost(
-                null, topic.name(), (long) INDEX_BYTES_PER_BLOCK * pack.blocks().size());
-        String refusal = cost.refusal();
-        if (refusal != null) {
-            throw new IOException(refusal);
-        }
         Pack uploaded = pack.toPack(topic.id(), ring.runtime().random().nextLong());
         packs.put(uploaded, pack);
-        return cost.attachTo(new ArchiveCommand.AddPack(term, topic.name(), uploaded, pack.blocks()).toRecord());
+        return new ArchiveCommand.AddPack(term, topic.name(), uploaded, pack.blocks()).toRecord();
     }
 
     /** Adds the messages of a queue before a physical offset, and returns false if the pack filled up first. */
@@ -171,10 +208,43 @@ final class ArchiveRounds implements Duty {
             if (block.isEmpty()) {
                 return true;
             }
-            pack.add(queueId, block, ring.stored().read(block));
-            next = block.get(block.size() - 1).queueOffset() + 1;
+            int added = addIntact(pack, queueId, block);
+            next = block.get(0).queueOffset() + added;
+            if (added < block.size()) {
+                QueueEntry damaged = block.get(added);
+                if (!topic.skipped().contains(label(damaged))) {
+                    if (damage == null || damaged.physicalOffset() < damage.entry.physicalOffset()) {
+                        damage = new Damage(topic, queueId, damaged);
+                    }
+                    return true;
+                }
+                next++;
+            }
         }
         return false;
+    }
+
+    /** Adds the messages before the first damaged one as a block, and returns their number. */
+    private int addIntact(PackBuilder pack, int queueId, List<QueueEntry> entries) {
+        ByteBuffer messages = readIfIntact(entries);
+        if (messages != null) {
+            pack.add(queueId, entries, messages);
+            return entries.size();
+        }
+        int intact = 0;
+        while (intact < entries.size() - 1 && readIfIntact(entries.subList(intact, intact + 1)) != null) {
+            intact++;
+        }
+        return intact == 0 ? 0 : addIntact(pack, queueId, entries.subList(0, intact));
+    }
+
+    private @Nullable ByteBuffer readIfIntact(List<QueueEntry> entries) {
+        try {
+            return ring.stored().read(entries);
+        } catch (DamagedMessageException e) {
+            LOG.debug("a message that is to be archived is damaged", e);
+            return null;
+        }
     }
 
     private List<QueueEntry> nextBlock(RetainedTopic topic, int queueId, long offset, long endOffset, long spanMs) {

@@ -142,18 +142,21 @@ final class Archiver implements DeadlineScheduler.Source {
         if (duty.isDue(nowMs)) {
             return duty;
         }
-        slot.problem = null;
+        slot.problem = duty.problem();
         return null;
     }
 
     private DeadlineScheduler.Round step(Slot slot, Duty duty, long nowMs) {
         try {
             ProposedRecord record = duty.step(nowMs);
+            if (duty.problem() != null || (record != null && record.type() == RecordType.ADD_PACK)) {
+                slot.problem = duty.problem();
+            }
             if (record == null) {
                 return nothing();
             }
             slot.awaitsRecord = true;
-            slot.problem = record.type() == RecordType.ADD_PACK ? null : slot.problem;
+
             return new DeadlineScheduler.Round(
                     List.of(record), results -> slot.awaitsRecord = !(results.get(0) instanceof ApplyResult.Applied));
         } catch (IOException | RefusedException e) {

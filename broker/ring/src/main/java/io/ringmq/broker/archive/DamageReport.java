@@ -101,13 +101,17 @@ final class DamageReport {
     }
 
     private String describe(RetainedTopic topic, Pack pack, String offsets, String fault, String label) {
-        String labels = Stream.concat(
-                        topic.skipped().stream().filter(known -> known.matches("[0-9a-f-]+")), Stream.of(label))
-                .collect(Collectors.joining(" "));
         return "archived messages of topic " + topic.name() + " cannot be read (" + offsets + "), because "
                 + packs.name(pack) + " " + fault
-                + "; put the object back, or skip these messages with: ringmq topic change "
-                + topic.name() + " --attribute '" + TopicRetention.SKIP + "=" + labels + "'";
+                + "; put the object back, or skip these messages with: " + skipCommand(topic, label);
+    }
+
+    /** Returns the command that adds a label to those that a topic skips. */
+    static String skipCommand(RetainedTopic topic, String label) {
+        String labels = Stream.concat(
+                        topic.skipped().stream().filter(known -> known.matches("[0-9a-z-]+")), Stream.of(label))
+                .collect(Collectors.joining(" "));
+        return "ringmq topic change " + topic.name() + " --attribute '" + TopicRetention.SKIP + "=" + labels + "'";
     }
 
     private String offsets(RetainedTopic topic, Pack pack) {

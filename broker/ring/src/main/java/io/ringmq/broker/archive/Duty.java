@@ -13,4 +13,9 @@ interface Duty {
     /** Does the next step. The following step runs only if the returned record, if any, has taken effect. */
     @Nullable
     ProposedRecord step(long nowMs) throws IOException;
+
+    /** Returns what keeps a part of the work undone although the steps succeed, or null. */
+    default @Nullable String problem() {
+        return null;
+    }
 }

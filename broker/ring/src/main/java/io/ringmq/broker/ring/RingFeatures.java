@@ -273,6 +273,7 @@ final class RingFeatures {
                 timers.later(),
                 new DeduplicationLimits(view, parts.sent(), parts.producers(), proposals.budgets()),
                 rows,
+                archive.indexBudget(),
                 transactions::half,
                 replies::trackingRequesters);
     }

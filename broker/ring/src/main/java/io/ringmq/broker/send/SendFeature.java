@@ -1,5 +1,6 @@
 package io.ringmq.broker.send;
 
+import io.ringmq.broker.archive.IndexBudget;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Operation;
@@ -57,6 +58,7 @@ public final class SendFeature implements Feature {
             DelayedMessageRecords later,
             DeduplicationLimits memory,
             RowBudget rows,
+            IndexBudget archive,
             BiFunction<Call, WireMessage, ProposedRecord> half,
             UnaryOperator<RequestHandler> interceptor) {
         RingIdentity identity = ring.identity();
@@ -78,7 +80,7 @@ public final class SendFeature implements Feature {
         keys = new PendingKeys(proposals.budgets());
         sends = new SendOperation(
                 proposals,
-                new SendRouting(topics, locks, runtime.random()),
+                new SendRouting(topics, locks, archive, runtime.random()),
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),

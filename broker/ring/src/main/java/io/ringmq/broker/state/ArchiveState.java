@@ -40,6 +40,7 @@ public final class ArchiveState implements StatePart {
     private volatile long holdOffset = NO_HOLD;
     private volatile long holdLogRetentionMs;
     private volatile long publishedIndex;
+    private volatile long blocks;
     private volatile Runnable listener = () -> {};
     private long publishedRevision;
     private long lastIndex;
@@ -56,6 +57,7 @@ public final class ArchiveState implements StatePart {
         });
         if (revision > 0) {
             loadTopics(catalog);
+            countBlocks();
         }
     }
 
@@ -107,6 +109,17 @@ public final class ArchiveState implements StatePart {
         return holdLogRetentionMs;
     }
 
+    /** Returns the number of blocks in the packs that have not expired. */
+    public long blocks() {
+        return blocks;
+    }
+
+    private void countBlocks() {
+        blocks = topics.values().stream()
+                .mapToLong(topic -> topic.extent().blocks())
+                .sum();
+    }
+
     /** Returns the index of the last entry whose messages are certainly visible in their queues. */
     public long publishedIndex() {
         return publishedIndex;
@@ -152,6 +165,7 @@ public final class ArchiveState implements StatePart {
                     KeyRange.prefix(ArchiveIndex.key(kind).putInt(topic.id()).toBytes()));
         }
         expirePacks(batch, topic, topic.appliedExtent().end());
+        changedInRun.add(topic);
     }
 
     @Override
@@ -327,8 +341,11 @@ public final class ArchiveState implements StatePart {
     @Override
     public void published() {
         publishedIndex = lastIndex;
-        changedInRun.forEach(RetainedTopic::publish);
-        changedInRun.clear();
+        if (!changedInRun.isEmpty()) {
+            changedInRun.forEach(RetainedTopic::publish);
+            changedInRun.clear();
+            countBlocks();
+        }
         if (publishedRevision != revision) {
             publishedRevision = revision;
             listener.run();

@@ -12,14 +12,19 @@ import io.ringmq.broker.twin.ManualTimer;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.store.commitlog.CommitLog;
+import io.ringmq.store.disk.DiskFile;
 import io.ringmq.store.disk.MemoryDisk;
 import io.ringmq.store.state.MemoryStateStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -128,6 +133,29 @@ final class ArchivingRing implements AutoCloseable {
         log.truncatePrefix(log.lastIndex());
         log.deleteSegmentsBefore(ring.ring().uploadHold().fromOffset());
         ring.ring().trimIndex();
+    }
+
+    /** Damages a message of queue 0 in the log, or undoes that. No other replica has a copy. */
+    void flipBitInLog(String topic, long offset) {
+        long position = ring.view().read(topic, 0, offset, 1).get(0).physicalOffset() + 500;
+        long inSegment = position % TestRing.SEGMENT_BYTES;
+        try {
+            DiskFile file = files.open("commitlog/%020d".formatted(position - inSegment));
+            ByteBuffer oneByte = ByteBuffer.allocate(1);
+            file.read(oneByte, inSegment);
+            file.write(
+                    new ByteBuffer[] {
+                        oneByte.put(0, (byte) (oneByte.get(0) ^ 1)).flip()
+                    },
+                    inSegment);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the attribute with which a report tells the operator to skip messages. */
+    static String remedy(String report) {
+        return "+" + report.substring(report.indexOf(TopicRetention.SKIP), report.length() - 1);
     }
 
     /** Lets a long time pass at once, and then a few minutes in which the leader works. */

@@ -1,6 +1,7 @@
 package io.ringmq.broker.archive;
 
 import static io.ringmq.broker.archive.ArchivingRing.range;
+import static io.ringmq.broker.archive.ArchivingRing.remedy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -264,11 +265,6 @@ class ColdReadsTest {
                                 LoggedMessage.class)
                         .message()
                         .offset());
-    }
-
-    /** Returns the attribute with which a report tells the operator to skip messages. */
-    private static String remedy(String report) {
-        return "+" + report.substring(report.indexOf(TopicRetention.SKIP), report.length() - 1);
     }
 
     @Test

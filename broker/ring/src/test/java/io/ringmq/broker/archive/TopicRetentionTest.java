@@ -215,26 +215,69 @@ class TopicRetentionTest {
     }
 
     @Test
-    void aFullIndexStopsTheUploadsAndKeepsTheLog() {
+    void aFullIndexRefusesOnlyTheSendsToArchivedTopicsAndReleasesTheLog() {
         node.put("t", "+ringmq.retention=30d");
+        node.put("short", "+ringmq.retention=1h");
         node.send("t", 0, 1);
-        node.ring.diskBytes = 100;
-        node.archiveAndDelete();
-        assertTrue(String.valueOf(node.status().problem()).contains("archive index"));
-        assertEquals(List.of(), node.packs());
-        assertEquals(0, node.ring.view().firstInLog("t", 0));
-
+        node.send("t", 1, 1);
         node.ring.diskBytes = 1_000;
         node.archiveAndDelete();
-        node.send("t", 0, 1);
-        node.archiveAndDelete();
-        assertEquals(1, node.packs().size());
+        assertEquals(1, node.ring.view().firstInLog("t", 0));
+        assertEquals(range(0, 1), node.pullAll("t", 0, "*"));
+        assertTrue(String.valueOf(node.status().problem()).contains("archive index"));
+        assertRefused("shorten the retention", node.ring.send("t", "refused", ""));
+        node.send("short", 0, 1);
+
         node.put("t", "+ringmq.retention=4d");
         node.pass(4 * DAY_MS);
+        assertNull(node.status().problem());
         node.send("t", 0, 1);
+    }
+
+    @Test
+    void aDamagedMessageHoldsUpOnlyItsQueueAndCanBeSkipped() {
+        node.put("a", "+ringmq.retention=30d");
+        node.put("b", "+ringmq.retention=30d");
+        node.endSegment();
+        node.send("a", 0, 5);
+        node.send("a", 1, 1);
+        node.send("b", 0, 1);
+        node.flipBitInLog("a", 2);
+        node.flipBitInLog("a", 4);
         node.archiveAndDelete();
-        assertNull(node.status().problem(), "a shorter retention frees the index");
-        assertEquals(3, node.ring.view().firstInLog("t", 0));
+        assertEquals(List.of(2L, 1L, 1L), List.of(archivedEnd("a", 0), archivedEnd("a", 1), archivedEnd("b", 0)));
+        assertEquals(TestRing.SEGMENT_BYTES, node.ring.group().log().startOffset());
+        node.pass(0);
+        String problem = String.valueOf(node.status().problem());
+        assertTrue(problem.contains("offset 2 in queue 0 of topic a"), problem);
+
+        node.put("a", ArchivingRing.remedy(problem));
+        node.pass(0);
+        node.archiveAndDelete();
+        assertNull(node.status().problem());
+        assertEquals(5, node.ring.view().firstInLog("a", 0));
+        node.send("a", 0, 1);
+        assertEquals(List.of(0L, 1L, 3L, 5L), node.pullAll("a", 0, "*"));
+    }
+
+    @Test
+    void aMessageThatIsRepairedIsArchivedWithoutAnOperator() {
+        node.put("t", "+ringmq.retention=30d");
+        node.send("t", 0, 3);
+        node.flipBitInLog("t", 0);
+        node.archiveAndDelete();
+        assertEquals(0, archivedEnd("t", 0));
+
+        node.flipBitInLog("t", 0);
+        node.pass(0);
+        assertEquals(3, archivedEnd("t", 0));
+        assertNull(node.status().problem());
+        assertEquals(TestRing.SEGMENT_BYTES, node.ring.ring().uploadHold().fromOffset());
+    }
+
+    private long archivedEnd(String topic, int queueId) {
+        return Objects.requireNonNull(node.ring.parts().shared().archive().topic(topic))
+                .archivedEnd(queueId);
     }
 
     @Test
