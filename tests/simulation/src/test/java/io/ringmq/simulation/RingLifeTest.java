@@ -19,6 +19,7 @@ import io.ringmq.client.admin.AccessRule;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.QuotaLimits;
 import io.ringmq.client.admin.QuotaOwner;
+import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.UserOptions;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
@@ -83,6 +84,7 @@ class RingLifeTest {
     private static ClusterSettings secured() {
         ClusterSettings settings = new ClusterSettings();
         settings.accessControl = true;
+        settings.archive = true;
         return settings;
     }
 
@@ -261,6 +263,35 @@ class RingLifeTest {
         }
         RetireStep last = new RetireStep(tool.context, OperatorChoices.NONE, RingTool.LIMITS, "ring-1", Set.of());
         assertMentions(List.of(assertThrows(CliException.class, last::round).toString()), "is the only ring");
+    }
+
+    @Test
+    void aRingIsNotRetiredWithAnArchiveUnlessThatIsAbandoned() {
+        try (Admin first = admin("ring-0");
+                Admin second = admin("ring-1");
+                Producer producer = producer()) {
+            first.topics().create("orders", TopicOptions.none().withRetention(Duration.ofDays(30)));
+            first.topics().create("clicks", TopicOptions.none().withRetention(Duration.ofHours(1)));
+            producer.send(Message.of("orders", "kept"));
+            producer.send(Message.of("clicks", "not kept"));
+            assertEquals(
+                    List.of(
+                            "topic orders keeps 1 message for its retention of 30d, and its archive does not move; wait until it has expired, or give --abandon-archive"),
+                    retire(120_000, "nobody").waiting());
+            assertEquals(
+                    Optional.of(Duration.ofDays(30)),
+                    second.topics()
+                            .describe("orders")
+                            .settings()
+                            .values()
+                            .iterator()
+                            .next()
+                            .retention());
+
+            OperatorChoices choices = new OperatorChoices(Set.of(), Set.of(), Set.of(), Set.of("nobody"), false);
+            RetireStep step = new RetireStep(tool.context, choices, RingTool.LIMITS, "ring-0", Set.of(), true);
+            assertTrue(Round.repeat(tool.context, WAIT_MS, step::round).isDone());
+        }
     }
 
     @Test

@@ -37,6 +37,11 @@ final class RetireRingCommand implements Callable<Integer> {
             description = "the rings for topics that take sends only on this one (default: all others)")
     private List<String> to = List.of();
 
+    @Option(
+            names = "--abandon-archive",
+            description = "do not wait for archived topics to expire; their history is lost")
+    private boolean abandonsArchive;
+
     @Option(names = "--check", description = "change nothing, and fail unless the ring is retired")
     private boolean check;
 
@@ -59,7 +64,7 @@ final class RetireRingCommand implements Callable<Integer> {
         MoveLimits limits = options.limits();
         setting.check();
         boolean done = connection.run(session, context -> {
-            RetireStep step = new RetireStep(context, choices, limits, name, Set.copyOf(to));
+            RetireStep step = new RetireStep(context, choices, limits, name, Set.copyOf(to), abandonsArchive);
             if (check && !context.retry(MigrationContext.RETRY_TIMEOUT_MS, step::isDone)) {
                 throw new CliException(name + " is not retired; run 'ringmq cluster retire-ring " + name + "'");
             }

@@ -39,6 +39,7 @@ public final class RetireStep {
     private final TopicMover mover;
     private final String name;
     private final Set<String> to;
+    private final boolean abandonsArchive;
     private @Nullable BrokerNodes lastSeen;
     private long movedSinceMs = Long.MAX_VALUE;
 
@@ -54,6 +55,22 @@ public final class RetireStep {
      */
     public RetireStep(
             MigrationContext context, OperatorChoices choices, MoveLimits limits, String name, Set<String> to) {
+        this(context, choices, limits, name, to, false);
+    }
+
+    /**
+     * Creates a run.
+     *
+     * @param abandonsArchive whether to leave messages behind that their topic's retention keeps longer than the log
+     */
+    public RetireStep(
+            MigrationContext context,
+            OperatorChoices choices,
+            MoveLimits limits,
+            String name,
+            Set<String> to,
+            boolean abandonsArchive) {
+        this.abandonsArchive = abandonsArchive;
         this.context = context;
         this.limits = limits;
         this.name = name;
@@ -79,7 +96,7 @@ public final class RetireStep {
         refused.addAll(TopicMover.refusals(inventory, targets));
         return Optional.of(new StepPreview(
                 TopicMover.preview(inventory, targets),
-                RingBacklog.read(snapshot, ring(inventory)).reasons(),
+                RingBacklog.read(snapshot, ring(inventory), abandonsArchive).reasons(),
                 TopicMover.blockers(inventory, targets),
                 refused));
     }
@@ -103,7 +120,7 @@ public final class RetireStep {
             return moves;
         }
         movedSinceMs = Math.min(movedSinceMs, context.time().nowMs());
-        RingBacklog backlog = RingBacklog.read(snapshot, ring(inventory));
+        RingBacklog backlog = RingBacklog.read(snapshot, ring(inventory), abandonsArchive);
         if (!backlog.reasons().isEmpty()) {
             drained = null;
             moveDeadLetters(rings, backlog.deadLetterGroups(), List.copyOf(RingContents.choose(to, others(inventory))));

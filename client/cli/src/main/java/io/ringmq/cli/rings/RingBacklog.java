@@ -12,6 +12,7 @@ import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.remoting.body.StatsBodies.QueueOffsets;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.server.inspect.ListRow.GroupRow;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,7 +43,7 @@ record RingBacklog(List<String> reasons, long stored, List<String> deadLetterGro
      * Counts the messages in the order in which they travel: the snapshot has the offsets, then come the waiting
      * messages, and then the ends of the queues.
      */
-    static RingBacklog read(ClusterSnapshot snapshot, BrokerMetadata metadata) {
+    static RingBacklog read(ClusterSnapshot snapshot, BrokerMetadata metadata, boolean abandonsArchive) {
         MigrationInventory inventory = snapshot.inventory();
         BrokerNodes ring = snapshot.brokers().byName(metadata.name());
         List<String> waiting = waiting(ring.master());
@@ -62,11 +65,15 @@ record RingBacklog(List<String> reasons, long stored, List<String> deadLetterGro
                     .flatMap(List::stream)
                     .filter(left -> left.count() > 0)
                     .forEach(left -> reasons.add(describe(inventory, left)));
+            long held = queues.values().stream()
+                    .mapToLong(queue -> queue.maxOffset() - queue.minOffset())
+                    .sum();
+            if (held > 0 && !abandonsArchive) {
+                describeArchive(metadata, topic, held).ifPresent(reasons::add);
+            }
             if (TopicNames.isDeadLetter(topic) && inventory.readers(topic).isEmpty()) {
                 String group = topic.substring(TopicNames.DLQ_PREFIX.length());
-                long held = queues.values().stream()
-                        .mapToLong(queue -> queue.maxOffset() - queue.minOffset())
-                        .sum();
+
                 long open = deadLetters.getOrDefault(group, held);
                 if (open > 0 && !inventory.choices().abandons(topic, group)) {
                     String text = "group " + group + " has " + TerminalText.count(open, "dead letter");
@@ -95,6 +102,18 @@ record RingBacklog(List<String> reasons, long stored, List<String> deadLetterGro
                 + (inventory.running().containsKey(left.group())
                         ? ""
                         : "; if it is stopped, start it, or give --abandon " + left.group());
+    }
+
+    /** Describes the messages of a topic if its retention is longer than that of the ring's log. */
+    private static Optional<String> describeArchive(BrokerMetadata ring, String topic, long messages) {
+        String period =
+                Objects.requireNonNull(ring.topics().get(topic)).attributes().get(TopicRetention.ATTRIBUTE);
+        long logHours = Long.parseLong(ring.settings().getOrDefault("fileReservedTime", "0"));
+        return TopicRetention.parse(period) > TimeUnit.HOURS.toMillis(logHours)
+                ? Optional.of("topic " + topic + " keeps " + TerminalText.count(messages, "message")
+                        + " for its retention of " + period
+                        + ", and its archive does not move; wait until it has expired, or give --abandon-archive")
+                : Optional.empty();
     }
 
     private static List<String> waiting(ServerClient leader) {
