@@ -65,6 +65,10 @@ final class BackupStore implements AutoCloseable {
         return backups.stream().map(BackupId::ring).distinct().toList();
     }
 
+    ObjectStore objects() {
+        return store;
+    }
+
     List<String> rings() {
         return rings;
     }

@@ -1,5 +1,7 @@
 package io.ringmq.backupcli;
 
+import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.broker.archive.ArchiveReader;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.config.SkippedEntry;
 import io.ringmq.broker.message.StoredMessages;
@@ -19,6 +21,7 @@ import io.ringmq.store.record.RecordFormat;
 import io.ringmq.store.record.RecordReader;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -107,15 +110,36 @@ final class OfflineRing implements AutoCloseable {
         runBytes = 0;
     }
 
+    /** Lets the queues begin in the archive instead of the log, and returns how many messages a topic gains by that. */
+    long readArchiveFrom(ObjectStore archive, String topic) {
+        long inLog = count(topic);
+        state().queues().setBlockSource(new ArchiveReader(archive, group, state()));
+        return count(topic) - inLog;
+    }
+
+    /** Lets the queues begin in the log again. */
+    void ignoreArchive() {
+        state().queues().setBlockSource(null);
+    }
+
+    private long count(String topic) {
+        return Arrays.stream(state().usedQueues(topic))
+                .mapToLong(
+                        queueId -> ReadableOffsets.of(state(), topic, queueId).countFrom(0))
+                .sum();
+    }
+
     /** Passes the messages of a queue from an offset on to a consumer, holding one at a time. */
     void read(String topic, int queueId, long fromOffset, Consumer<WireMessage> consumer) {
-        for (long next = fromOffset; next < state().maxOffset(topic, queueId); ) {
+        long next = state().firstReadable(topic, queueId, fromOffset);
+        while (next < state().maxOffset(topic, queueId)) {
             List<QueueEntry> entries = state().read(topic, queueId, next, ENTRIES_PER_READ);
             if (entries.isEmpty()) {
                 return;
             }
             entries.forEach(entry -> consumer.accept(MessageLayout.read(messages.read(List.of(entry)))));
-            next = entries.get(entries.size() - 1).queueOffset() + 1;
+            next = state().firstReadable(
+                            topic, queueId, entries.get(entries.size() - 1).queueOffset() + 1);
         }
     }
 

@@ -5,6 +5,7 @@ import io.ringmq.backup.format.LogObjectList;
 import io.ringmq.backup.format.RestorePoints;
 import io.ringmq.backup.restore.PointSelector;
 import io.ringmq.backup.restore.PointSelector.TimeSource;
+import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.backup.store.ObjectStoreException;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.cli.session.CliException;
@@ -64,6 +65,13 @@ final class RestoreCommand implements Callable<Integer> {
     private @Nullable Path workDir;
 
     @Option(
+            names = "--archive",
+            paramLabel = "URL|none",
+            description =
+                    "the store of the archived messages of --topic, or none to leave them out (default: the node's archiveUrl, or else the backup's store)")
+    private @Nullable String archive;
+
+    @Option(
             names = "--drop-log-up-to",
             paramLabel = "ENTRY",
             description = "leave out the messages of one --ring up to this entry, to get past a lost object")
@@ -88,8 +96,7 @@ final class RestoreCommand implements Callable<Integer> {
             if (topic == null || newTopic == null) {
                 new NodeRestore(session, store, config.orElseThrow()).run(points, dryRun);
             } else {
-                Path directory = workDir == null ? session.environment().directory() : workDir;
-                new TopicRestore(session, store, topic, newTopic, directory).run(points, at == null, dryRun);
+                restoreTopic(store, points, config, topic, newTopic);
             }
         } catch (ObjectStoreException e) {
             throw new CliException(e.getMessage() + "; a restore resumes when you repeat the command", e);
@@ -100,9 +107,22 @@ final class RestoreCommand implements Callable<Integer> {
         return 0;
     }
 
+    private void restoreTopic(
+            BackupStore store, List<RingPoint> points, Optional<BrokerConfig> config, String from, String to)
+            throws IOException {
+        Path directory = workDir == null ? session.environment().directory() : workDir;
+        boolean leavesOut = "none".equals(archive);
+        try (ObjectStore separate = leavesOut
+                ? null
+                : SourceOptions.openArchive(session, archive, config).orElse(null)) {
+            ObjectStore packs = leavesOut || separate != null ? separate : store.objects();
+            new TopicRestore(session, store, packs, from, to, directory).run(points, at == null, dryRun);
+        }
+    }
+
     private void checkOptions() {
-        if ((topic == null) != (newTopic == null) || (topic == null && workDir != null)) {
-            throw CliException.usage("--topic and --as go together, and --work-dir needs both");
+        if ((topic == null) != (newTopic == null) || (topic == null && (workDir != null || archive != null))) {
+            throw CliException.usage("--topic and --as go together, and --work-dir and --archive need both");
         }
         if (dropUpTo != null && source.rings().size() != 1) {
             throw CliException.usage("--drop-log-up-to needs one --ring; restore the other rings separately");

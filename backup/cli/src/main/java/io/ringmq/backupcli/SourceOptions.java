@@ -1,6 +1,7 @@
 package io.ringmq.backupcli;
 
 import io.ringmq.backup.ObjectStores;
+import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.backup.store.StoreUrl;
 import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.config.RingEndpoint;
@@ -88,13 +89,29 @@ final class SourceOptions {
                 url, ObjectStores.open(url, session.environment().variables()), wanted, incarnations);
     }
 
+    /** Opens the store of an archive. The result is empty if neither the option nor the node names one. */
+    static Optional<ObjectStore> openArchive(Session session, @Nullable String option, Optional<BrokerConfig> config)
+            throws IOException {
+        Optional<StoreUrl> url = option != null
+                ? Optional.of(parse("--archive", option))
+                : config.flatMap(node -> node.storage().backup().archiveUrl());
+        return url.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ObjectStores.open(
+                        resolve(session, url.get()), session.environment().variables()));
+    }
+
     private StoreUrl url(Session session, Optional<BrokerConfig> config) {
         StoreUrl url = from != null
-                ? parse(from)
+                ? parse("--from", from)
                 : config.flatMap(node -> node.storage().backup().url())
                         .orElseThrow(
                                 () -> CliException.usage(
                                         "name the store with --from URL, or with --config FILE of a node that has a backupUrl"));
+        return resolve(session, url);
+    }
+
+    private static StoreUrl resolve(Session session, StoreUrl url) {
         if (url instanceof StoreUrl.Directory directory) {
             Path path = session.environment().directory().resolve(directory.path());
             if (!Files.isDirectory(path)) {
@@ -105,11 +122,11 @@ final class SourceOptions {
         return url;
     }
 
-    private static StoreUrl parse(String text) {
+    private static StoreUrl parse(String option, String text) {
         try {
             return StoreUrl.parse(text);
         } catch (IllegalArgumentException e) {
-            throw CliException.usage("--from: " + e.getMessage());
+            throw CliException.usage(option + ": " + e.getMessage());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringmq.backupcli;
 
 import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.cli.session.CliException;
@@ -14,18 +15,24 @@ import io.ringmq.client.admin.AdminException;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicDescription;
 import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.client.consumer.ReceivedMessage;
+import io.ringmq.client.reader.Reader;
+import io.ringmq.client.reader.ReaderBuilder;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.TopicBodies;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicRetention;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -108,6 +115,11 @@ final class TopicCopy {
 
     private void create(OfflineRing ring) {
         TopicOptions options = TopicOptions.none().withQueues(queues(ring));
+        RetainedTopic retained = ring.state().archive().topic(topic);
+        // The ring's log may be too short for the copy of an archive.
+        if (retained != null && retained.extent().bytes() > 0 && retained.retentionMs() != TopicRetention.NONE) {
+            options = options.withRetention(Duration.ofMillis(retained.retentionMs()));
+        }
         try (Admin admin = admin(ring.name())) {
             if (!exists(admin)) {
                 TopicOptions marked = options.withAttribute(RESTORING, topic);
@@ -139,12 +151,13 @@ final class TopicCopy {
                 ProgressReporter progress = session.output().progress()) {
             for (int queueId : state.usedQueues(topic)) {
                 MessageQueue target = new MessageQueue(newTopic, ring.name(), queueId);
-                long first = state.minOffset(topic, queueId);
+                ReadableOffsets source = ReadableOffsets.of(state, topic, queueId);
                 // A compacted queue starts over, which gives each key the same last message.
-                long done = compacted ? 0 : copiedBefore(admin, ring, target, existing);
+                long done = compacted ? 0 : copiedBefore(ring, source, target, existing);
                 resumed += done;
-                ring.read(topic, queueId, first + done, message -> {
-                    sender.send(message, target, compacted ? CopySender.ANY_OFFSET : message.queueOffset() - first);
+                AtomicLong next = new AtomicLong(done);
+                ring.read(topic, queueId, source.offsetAfter(done).orElse(state.maxOffset(topic, queueId)), message -> {
+                    sender.send(message, target, compacted ? CopySender.ANY_OFFSET : next.getAndIncrement());
                     progress.update(() -> String.format("copying to %s: %,d messages", ring.name(), sender.sent()));
                 });
             }
@@ -155,7 +168,7 @@ final class TopicCopy {
 
     /** Returns the number of messages that an earlier run has copied into a queue, if they are the expected ones. */
     private long copiedBefore(
-            Admin admin, OfflineRing ring, MessageQueue target, List<TopicDescription.QueueRange> existing) {
+            OfflineRing ring, ReadableOffsets source, MessageQueue target, List<TopicDescription.QueueRange> existing) {
         long count = existing.stream()
                 .filter(range -> range.queue() == target.queueId())
                 .mapToLong(TopicDescription.QueueRange::endOffset)
@@ -163,17 +176,33 @@ final class TopicCopy {
         if (count == 0) {
             return 0;
         }
-        long last = ring.state().minOffset(topic, target.queueId()) + count - 1;
-        String id = last < ring.state().maxOffset(topic, target.queueId())
+        OptionalLong last = source.offsetAfter(count - 1);
+        String id = last.isPresent()
                 ? MessageProperties.find(
-                        ring.messageAt(topic, target.queueId(), last).properties(), PropertyNames.UNIQ_KEY)
+                        ring.messageAt(topic, target.queueId(), last.getAsLong())
+                                .properties(),
+                        PropertyNames.UNIQ_KEY)
                 : null;
-        if (id == null
-                || admin.messages().byId(newTopic, id).stream()
-                        .noneMatch(copy -> copy.queue().equals(target) && copy.queueOffset() == count - 1)) {
+        if (id == null || !isAt(id, target, count - 1)) {
             throw CopySender.unexpectedContent(target);
         }
         return count;
+    }
+
+    /** Reads by offset, because a search by id does not find a copy that has moved into the archive. */
+    private boolean isAt(String id, MessageQueue queue, long offset) {
+        ReaderBuilder builder = Reader.builder().queues(List.of(queue)).timeout(cluster.timeout());
+        cluster.configure(builder::nameservers, builder::tls, builder::credentials);
+        try (Reader reader = builder.open()) {
+            reader.seek(queue, offset);
+            List<ReceivedMessage> found = reader.poll(1, cluster.timeout());
+            if (found.isEmpty()) {
+                throw new CliException("the last copy in queue " + queue.queueId() + " of topic '" + newTopic
+                        + "' was not read in time; repeat the command");
+            }
+            return found.get(0).queueOffset() == offset
+                    && found.get(0).messageId().equals(id);
+        }
     }
 
     /** Moves the groups to the messages at which they stood, and returns their names. */
@@ -188,8 +217,9 @@ final class TopicCopy {
                 admin.topics().describe(newTopic).queues()) {
             // One offset is enough to make a group start at the first message of the empty queues.
             if (copy.endOffset() > 0 || copy.queue() == 0) {
+                ReadableOffsets source = ReadableOffsets.of(state, topic, copy.queue());
                 for (String group : groups) {
-                    long offset = copy.endOffset() - unconsumed(ring, group, copy.queue());
+                    long offset = copy.endOffset() - unconsumed(ring, source, group, copy.queue());
                     reset(admin, ring, group, ResetTarget.offset(ring.name(), copy.queue(), offset));
                 }
             }
@@ -197,11 +227,11 @@ final class TopicCopy {
         return groups;
     }
 
-    private long unconsumed(OfflineRing ring, String group, int queueId) {
+    private long unconsumed(OfflineRing ring, ReadableOffsets source, String group, int queueId) {
         long next = Math.max(
                 ring.firstUnconsumed(group, topic, queueId), ring.state().minOffset(topic, queueId));
         if (!config(ring).compacted()) {
-            return Math.max(0, ring.state().maxOffset(topic, queueId) - next);
+            return source.countFrom(next);
         }
         LongAdder count = new LongAdder();
         ring.read(topic, queueId, next, message -> count.increment());

@@ -4,10 +4,14 @@ import io.ringmq.backup.format.LogObject;
 import io.ringmq.backup.format.RestorePoints.Plan;
 import io.ringmq.backup.restore.BackupReader;
 import io.ringmq.backup.restore.Download;
+import io.ringmq.backup.store.ObjectStore;
+import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.message.DamagedMessageException;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.cli.terminal.ProgressReporter;
+import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.raft.snapshot.FileTree;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.store.commitlog.CommitLog;
@@ -15,6 +19,7 @@ import io.ringmq.store.commitlog.CommitLogOptions;
 import io.ringmq.store.state.RocksOptions;
 import io.ringmq.store.state.RocksStateStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Downloads rings into a work directory, applies their logs there, and copies one topic from them into a cluster. */
 final class TopicRestore {
@@ -29,6 +35,7 @@ final class TopicRestore {
 
     private final Session session;
     private final BackupStore store;
+    private final @Nullable ObjectStore archive;
     private final String topic;
     private final String newTopic;
     private final Path directory;
@@ -36,7 +43,15 @@ final class TopicRestore {
     /** The index of the entry that deletes the topic, by ring. */
     private final Map<String, Long> deletions = new HashMap<>();
 
-    TopicRestore(Session session, BackupStore store, String topic, String newTopic, Path workDir) {
+    /** @param archive the store of the archive, or null to leave out the messages that are only there */
+    TopicRestore(
+            Session session,
+            BackupStore store,
+            @Nullable ObjectStore archive,
+            String topic,
+            String newTopic,
+            Path workDir) {
+        this.archive = archive;
         this.session = session;
         this.store = store;
         this.topic = topic;
@@ -68,6 +83,15 @@ final class TopicRestore {
             copied = copy.from(rings.stream()
                     .filter(ring -> ring.state().topic(topic) != null)
                     .toList());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RefusedException e) {
+            throw e instanceof DamagedMessageException
+                    ? e
+                    : new CliException(
+                            e.getMessage()
+                                    + "; name its store with --archive URL, or leave the archive out with --archive none",
+                            e);
         } finally {
             rings.forEach(OfflineRing::close);
         }
@@ -158,5 +182,12 @@ final class TopicRestore {
             ring.applyUntilDeletion(deletion, topic);
         }
         ring.endOfRun();
+        long archived = ring.readArchiveFrom(archive == null ? store.objects() : archive, topic);
+        if (archive == null && archived > 0) {
+            ring.ignoreArchive();
+            session.output()
+                    .note("leaving out " + TerminalText.count(archived, "message") + " that only the archive of "
+                            + ring.name() + " has");
+        }
     }
 }

@@ -78,6 +78,13 @@ final class TestNode implements AutoCloseable {
                         interval));
     }
 
+    /** Adds or replaces a setting for the next start. */
+    void set(String setting) throws IOException {
+        Files.writeString(
+                file,
+                Files.readString(file).replaceAll("(?m)^" + setting.split("=")[0] + "=.*\n", "") + setting + "\n");
+    }
+
     void start() throws IOException {
         process = BrokerProcess.start(BrokerConfig.load(file, any -> Optional.empty()), Throwable::printStackTrace);
         Polling.until("both rings are registered", () -> {

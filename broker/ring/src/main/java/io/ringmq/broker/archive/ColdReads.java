@@ -10,13 +10,10 @@ import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.BlockSource;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RetainedTopic;
-import io.ringmq.broker.state.StoredMessageFields;
-import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.transport.ThrottledLog;
 import io.ringmq.store.queue.QueueEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -119,7 +116,7 @@ final class ColdReads implements BlockSource {
         if (toOffset == block.endOffset()) {
             cache.finished(slot);
         }
-        return entries(messages, block.firstOffset(), fromOffset, toOffset);
+        return PackBuilder.entries(messages, block.firstOffset(), fromOffset, toOffset);
     }
 
     /** Returns a slot that has messages or a failure. */
@@ -139,28 +136,6 @@ final class ColdReads implements BlockSource {
     private boolean isSettled(Slot slot) {
         BlockCache.Failure failure = slot.failure;
         return slot.messages != null || (failure != null && uptimeMs.getAsLong() - failure.atMs() < FAILURE_MS);
-    }
-
-    /** Copies the messages, so that a response does not keep their block in memory. */
-    private static List<QueueEntry> entries(ByteBuffer messages, long firstOffset, long fromOffset, long toOffset) {
-        List<QueueEntry> entries = new ArrayList<>();
-        int position = 0;
-        for (long offset = firstOffset; offset < toOffset; offset++) {
-            int size = messages.getInt(position);
-            if (offset >= fromOffset) {
-                ByteBuffer message = ByteBuffer.allocate(size).put(0, messages, position, size);
-                StoredMessageFields fields = Objects.requireNonNull(StoredMessageFields.read(message));
-                entries.add(new QueueEntry(
-                        offset,
-                        MessageLayout.physicalOffset(message, 0),
-                        size,
-                        fields.properties().tagHash(),
-                        fields.storeTimestampMs(),
-                        message));
-            }
-            position += size;
-        }
-        return entries;
     }
 
     private void readAhead(RetainedTopic topic, Block block) {

@@ -101,9 +101,13 @@ final class DamageReport {
     }
 
     private String describe(RetainedTopic topic, Pack pack, String offsets, String fault, String label) {
-        return "archived messages of topic " + topic.name() + " cannot be read (" + offsets + "), because "
-                + packs.name(pack) + " " + fault
-                + "; put the object back, or skip these messages with: " + skipCommand(topic, label);
+        return cause(topic, offsets, packs.name(pack), fault) + "; put the object back, or skip these messages with: "
+                + skipCommand(topic, label);
+    }
+
+    static String cause(RetainedTopic topic, String offsets, String object, String fault) {
+        return "archived messages of topic " + topic.name() + " cannot be read (" + offsets + "), because " + object
+                + " " + fault;
     }
 
     /** Returns the command that adds a label to those that a topic skips. */
@@ -139,7 +143,7 @@ final class DamageReport {
         return offsets(first, last == null ? first : last);
     }
 
-    private static String offsets(Block first, Block last) {
+    static String offsets(Block first, Block last) {
         return "queue " + first.queueId() + " offsets " + first.firstOffset() + " to " + (last.endOffset() - 1);
     }
 }

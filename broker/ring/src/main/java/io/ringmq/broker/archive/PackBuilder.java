@@ -4,6 +4,8 @@ import com.github.luben.zstd.Zstd;
 import io.ringmq.backup.store.Content;
 import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.Pack;
+import io.ringmq.broker.state.StoredMessageFields;
+import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.store.queue.QueueEntry;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +87,28 @@ final class PackBuilder implements Content {
         return frame.length == block.sizeBytes() && checksum(frame) == block.checksum()
                 ? ByteBuffer.wrap(Zstd.decompress(frame, block.plainBytes()))
                 : null;
+    }
+
+    /** Returns messages of an unpacked block. They are copies, so that a response does not keep the block in memory. */
+    static List<QueueEntry> entries(ByteBuffer messages, long firstOffset, long fromOffset, long toOffset) {
+        List<QueueEntry> entries = new ArrayList<>();
+        int position = 0;
+        for (long offset = firstOffset; offset < toOffset; offset++) {
+            int size = messages.getInt(position);
+            if (offset >= fromOffset) {
+                ByteBuffer message = ByteBuffer.allocate(size).put(0, messages, position, size);
+                StoredMessageFields fields = Objects.requireNonNull(StoredMessageFields.read(message));
+                entries.add(new QueueEntry(
+                        offset,
+                        MessageLayout.physicalOffset(message, 0),
+                        size,
+                        fields.properties().tagHash(),
+                        fields.storeTimestampMs(),
+                        message));
+            }
+            position += size;
+        }
+        return entries;
     }
 
     private static int checksum(byte[] frame) {

@@ -124,8 +124,8 @@ public final class QueueStore implements QueueView {
         compacted = new CompactedQueues(index, rows, this::firstInLog);
     }
 
-    /** Sets the source of archived messages. Until it is set, queues start in the log. */
-    public void setBlockSource(BlockSource source) {
+    /** Sets the source of archived messages. Without one, queues start in the log. */
+    public void setBlockSource(@Nullable BlockSource source) {
         blocks = source;
     }
 

@@ -4,15 +4,18 @@ import static io.ringmq.broker.archive.ArchivingRing.range;
 import static io.ringmq.broker.archive.ArchivingRing.remedy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringmq.backup.store.Content;
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
@@ -85,6 +88,18 @@ class ColdReadsTest {
         assertEquals(blocks().size(), node.fetches);
         assertEquals(node.status().bytes(), node.ring.ring().archive().fetchedBytes());
         assertEquals(range(0, ALL).stream().filter(offset -> offset % 2 == 1).toList(), node.pullAll("t", 0, "odd"));
+    }
+
+    @Test
+    void aToolReadsTheArchiveWithoutTheRing() {
+        SharedState state = node.ring.parts().shared();
+        state.queues().setBlockSource(new ArchiveReader(node.objects, "ring-0", state));
+        assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
+
+        node.objects.flipBit(node.packs().get(0), 100);
+        String report = String.valueOf(assertThrows(RefusedException.class, () -> state.read("t", 0, 0, 1))
+                .getMessage());
+        assertTrue(report.contains("queue 0 offsets 0 to ") && report.endsWith("is damaged"), report);
     }
 
     @Test

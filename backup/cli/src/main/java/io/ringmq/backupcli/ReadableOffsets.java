@@ -1,0 +1,54 @@
+package io.ringmq.backupcli;
+
+import io.ringmq.broker.state.Block;
+import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.SharedState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The offsets at which a queue that is not compacted has messages. An archive can have gaps, which a copy closes.
+ *
+ * @param ranges ascending and not empty
+ */
+record ReadableOffsets(List<Range> ranges) {
+    record Range(long first, long end) {}
+
+    static ReadableOffsets of(SharedState state, String topic, int queueId) {
+        RetainedTopic retained = state.archive().topic(topic);
+        long firstInLog = state.firstInLog(topic, queueId);
+        long max = state.maxOffset(topic, queueId);
+        List<Range> ranges = new ArrayList<>();
+        long first = state.firstReadable(topic, queueId, state.minOffset(topic, queueId));
+        while (first < max) {
+            Block block = retained == null || first >= firstInLog
+                    ? null
+                    : state.archive().index().blockFrom(retained.id(), queueId, first);
+            long end = block == null ? max : Math.min(firstInLog, block.endOffset());
+            boolean continues = !ranges.isEmpty() && ranges.get(ranges.size() - 1).end == first;
+            ranges.add(new Range(continues ? ranges.remove(ranges.size() - 1).first : first, end));
+            first = state.firstReadable(topic, queueId, end);
+        }
+        return new ReadableOffsets(ranges);
+    }
+
+    /** Returns the number of messages at or after an offset. */
+    long countFrom(long offset) {
+        return ranges.stream()
+                .mapToLong(range -> Math.max(0, range.end - Math.max(range.first, offset)))
+                .sum();
+    }
+
+    /** Returns the offset of the message that has a number of others before it, or empty if there is none. */
+    OptionalLong offsetAfter(long messages) {
+        long left = messages;
+        for (Range range : ranges) {
+            if (left < range.end - range.first) {
+                return OptionalLong.of(range.first + left);
+            }
+            left -= range.end - range.first;
+        }
+        return OptionalLong.empty();
+    }
+}
