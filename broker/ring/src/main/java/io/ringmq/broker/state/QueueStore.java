@@ -159,11 +159,13 @@ public final class QueueStore implements QueueView {
         if (queue == null) {
             return 0;
         }
-        ArchivedQueue archived = archived(queue);
-        if (archived != null) {
-            return archived.minOffset();
+        if (queue.isCompacted()) {
+            return compacted().minOffset(queue);
         }
-        return queue.isCompacted() ? compacted().minOffset(queue) : firstInLog(queue);
+        // Read this first: the log is deleted only after its first block has been added.
+        long firstInLog = firstInLog(queue);
+        ArchivedQueue archived = archived(queue);
+        return archived == null ? firstInLog : archived.minOffset();
     }
 
     @Override
