@@ -34,7 +34,7 @@ class ArchivedTopicRestoreTest {
     Path dir;
 
     @Test
-    void theCopyHasTheArchivedMessages() throws IOException {
+    void readersAndARestoredCopyHaveTheArchivedMessages() throws IOException {
         try (TestNode node = new TestNode(dir, "node")) {
             for (String setting : List.of(
                     "backupUrl=none",
@@ -53,6 +53,7 @@ class ArchivedTopicRestoreTest {
             try (Admin admin = node.admin();
                     Producer producer = producer(node)) {
                 producer.send(Message.of("orders", "d"));
+                assertEquals(List.of("a0", "a1", "c0", "c1", "d"), texts(node, "orders", "tests"));
                 admin.groups().create("billing");
                 admin.groups().reset("billing", "orders", ResetTarget.offset("ring-0", 0, 1));
                 admin.topics().delete("orders");

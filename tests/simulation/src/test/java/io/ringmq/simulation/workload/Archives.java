@@ -3,6 +3,8 @@ package io.ringmq.simulation.workload;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
@@ -29,13 +31,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Topics with retentions of their own, and readers that go through their queues from offset 0 at any replica. One
- * topic is archived, one expires within seconds, and an operator switches the third between the two.
+ * topic is archived, one expires within seconds, and an operator switches the third between the two. A list of topics that names no retention must leave it alone.
  */
 public final class Archives implements Workload {
     public static final Factory FACTORY = new Factory() {
@@ -50,6 +53,7 @@ public final class Archives implements Workload {
         }
     };
 
+    private static final String ARCHIVED = "archived";
     private static final String SWITCHED = "switched";
     private static final int QUEUES = 2;
     private static final long TIMEOUT_MS = 2_000;
@@ -79,7 +83,7 @@ public final class Archives implements Workload {
         // The ring may delete its log before a shorter retention has passed.
         boolean mayEndEarly = simulation.hasFault("retention") || simulation.hasFault("wrong-clock");
         long shortKeptMs = mayEndEarly ? 0 : SHORT.toMillis() - CLOCK_SKEW_MS;
-        addTopic("archived", LONG, Long.MAX_VALUE);
+        addTopic(ARCHIVED, LONG, Long.MAX_VALUE);
         addTopic("expiring", SHORT, shortKeptMs);
         addTopic(SWITCHED, LONG, shortKeptMs);
         simulation.model(Restores.class).onRestore(restore -> {
@@ -104,6 +108,13 @@ public final class Archives implements Workload {
     @Override
     public void step(RandomGenerator random) {
         Simulation.oneOf(queues, random).send();
+        if (random.nextInt(100) == 0) {
+            TopicConfig plain = TopicConfig.of(ARCHIVED, QUEUES, Permissions.READ_WRITE);
+            call(
+                    Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, Map.of())
+                            .withBody(new TopicConfigList(List.of(plain)).encode()),
+                    response -> {});
+        }
         if (random.nextInt(50) == 0) {
             String period = TopicRetention.format((random.nextInt(3) == 0 ? SHORT : LONG).toMillis());
             call(
