@@ -12,6 +12,7 @@ import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.time.Timer;
+import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.remoting.transport.MemoryPlan.Share;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.store.commitlog.CommitLog;

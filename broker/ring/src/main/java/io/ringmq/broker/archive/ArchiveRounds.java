@@ -7,6 +7,7 @@ import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FramePosition;
 import io.ringmq.store.queue.QueueEntry;

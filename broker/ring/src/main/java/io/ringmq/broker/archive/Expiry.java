@@ -9,6 +9,7 @@ import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.time.RingClock;
+import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.topic.RetentionPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**

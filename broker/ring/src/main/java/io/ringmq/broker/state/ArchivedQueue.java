@@ -10,12 +10,29 @@ import org.jspecify.annotations.Nullable;
  * The part of a queue that this replica has only in the archive, for the duration of one query. It has gaps where
  * messages left the log without being archived, and where an operator has given up blocks. Only the methods that
  * return messages, and the searches, fetch blocks.
- *
- * @param firstInLog the offset at which this part ends
  */
-record ArchivedQueue(ArchiveIndex index, BlockSource source, RetainedTopic topic, int queueId, long firstInLog) {
+final class ArchivedQueue {
     /** The number of messages that a search reads from a block at a time. */
     private static final int SEARCHED_ENTRIES = 256;
+
+    private final ArchiveIndex index;
+    private final BlockSource source;
+    private final RetainedTopic topic;
+    private final int queueId;
+    private final long firstInLog;
+
+    ArchivedQueue(ArchiveIndex index, BlockSource source, RetainedTopic topic, int queueId, long firstInLog) {
+        this.index = index;
+        this.source = source;
+        this.topic = topic;
+        this.queueId = queueId;
+        this.firstInLog = firstInLog;
+    }
+
+    /** Returns the offset at which this part ends. */
+    long firstInLog() {
+        return firstInLog;
+    }
 
     long minOffset() {
         return Math.min(topic.start(queueId), firstInLog);

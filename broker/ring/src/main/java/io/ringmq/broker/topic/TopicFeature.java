@@ -1,6 +1,5 @@
 package io.ringmq.broker.topic;
 
-import io.ringmq.broker.archive.RetentionPolicy;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.Feature;

@@ -62,9 +62,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -110,7 +108,7 @@ public final class TestRing implements AutoCloseable {
     /** True if there is space for due messages while writes are refused. */
     public boolean hasReserve = true;
 
-    private final Worker worker = new Worker();
+    private final CallingThreadWorker worker = new CallingThreadWorker();
     private final Ring ring;
     private final SoloRaftGroup group;
 
@@ -483,30 +481,6 @@ public final class TestRing implements AutoCloseable {
         @Override
         public Clock withZone(ZoneId zone) {
             return this;
-        }
-    }
-
-    /**
-     * Runs tasks on the calling thread, one at a time. A task that is submitted by another waits until that one ends.
-     */
-    private static final class Worker implements Executor {
-        private final Deque<Runnable> tasks = new ArrayDeque<>();
-        private boolean busy;
-
-        @Override
-        public void execute(Runnable task) {
-            tasks.add(task);
-            if (busy) {
-                return;
-            }
-            busy = true;
-            try {
-                for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
-                    next.run();
-                }
-            } finally {
-                busy = false;
-            }
         }
     }
 

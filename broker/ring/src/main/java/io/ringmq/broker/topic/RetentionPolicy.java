@@ -1,4 +1,4 @@
-package io.ringmq.broker.archive;
+package io.ringmq.broker.topic;
 
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
@@ -37,35 +37,35 @@ public final class RetentionPolicy {
     }
 
     /** Returns the retention of the ring's log. */
-    long logRetentionMs() {
+    public long logRetentionMs() {
         return TimeUnit.HOURS.toMillis(
                 settings.changedBy(view.changedSettings()).reservedHours());
     }
 
     /** Returns the retention of a topic, which is that of the log if the topic has returned to it. */
-    long retentionMs(RetainedTopic topic) {
+    public long retentionMs(RetainedTopic topic) {
         long own = topic.retentionMs();
         return own == TopicRetention.NONE ? logRetentionMs() : own;
     }
 
     /** Returns the longest time that one block spans, and thus how long a message may outlast its retention. */
-    static long precisionMs(long retentionMs) {
+    public static long precisionMs(long retentionMs) {
         return Math.max(MIN_PRECISION_MS, Math.min(MAX_PRECISION_MS, retentionMs / PRECISION_DIVISOR));
     }
 
     /** Returns the topics whose retention exceeds that of the log. */
-    Stream<RetainedTopic> outlastingLog() {
+    public Stream<RetainedTopic> outlastingLog() {
         long logMs = logRetentionMs();
         return view.archive().topics().stream().filter(topic -> topic.retentionMs() > logMs);
     }
 
     /** Returns whether such a topic is archived. One that has packs stays so on a node that lacks the store. */
-    boolean isArchived(RetainedTopic topic) {
+    public boolean isArchived(RetainedTopic topic) {
         return hasStore || topic.extent().bytes() > 0;
     }
 
     /** Returns the topics that have an attribute about retention which has no effect. */
-    Stream<String> ignoredTopics() {
+    public Stream<String> ignoredTopics() {
         return view.topics().stream()
                 .filter(topic -> !topic.compacted() && namesRetention(topic.attributes()))
                 .map(TopicConfig::name)
