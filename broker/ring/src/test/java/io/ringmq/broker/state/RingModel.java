@@ -15,6 +15,7 @@ import io.ringmq.broker.state.ApplyResult.Skipped;
 import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.key.KeyPosition;
 import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.queue.QueueEntry;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A reference model of {@link RingState}, built from plain maps and lists. */
@@ -47,6 +49,9 @@ final class RingModel implements RingView, LockView {
     private int level = FeatureLevel.LEVEL_1;
     /** The former consumers of each deleted topic. */
     private final Map<String, List<String>> former = new HashMap<>();
+
+    /** The topics that were deleted at feature level 4. */
+    private final Set<String> withEpochs = new HashSet<>();
 
     private final List<Keyed> keyed = new ArrayList<>();
     private @Nullable LeaderAddress leader;
@@ -149,6 +154,9 @@ final class RingModel implements RingView, LockView {
         topicVersion++;
         quotas.remove(List.of(Kind.TOPIC, topic));
         retention.delete(topic);
+        if (level >= FeatureLevel.LEVEL_4) {
+            withEpochs.add(topic);
+        }
         former.put(topic, groupsConsuming(topic).stream().sorted().toList());
         queues.keySet().removeIf(queue -> queue.topic().equals(topic));
         offsets.values()
@@ -237,7 +245,12 @@ final class RingModel implements RingView, LockView {
 
     @Override
     public List<String> formerConsumers(String topic) {
-        return former.getOrDefault(topic, List.of());
+        boolean ownerMayRun = TopicNames.isRetry(topic) && withEpochs.contains(topic) && !topics.containsKey(topic);
+        return Stream.concat(
+                        former.getOrDefault(topic, List.of()).stream(),
+                        Stream.ofNullable(ownerMayRun ? TopicNames.groupOfRetry(topic) : null))
+                .distinct()
+                .toList();
     }
 
     @Override
