@@ -43,8 +43,9 @@ record FrameRange(BackupSource source, ChainPoint after, ChainPoint end, long si
     }
 
     static BackupException diverged(ChainPoint end) {
-        return new BackupException("the backup has an entry " + end.index() + " that this ring does not have, as after"
-                + " a restore without the file RESTORED; nothing is uploaded until backupUrl names a new prefix");
+        return new BackupException(
+                "the backup has an entry " + end.index() + " that this ring does not have, as after"
+                        + " a restore without the file RESTORED; nothing is uploaded until backupUrl names a new prefix (an archive in it needs archiveUrl set to the old one)");
     }
 
     private static ByteBuffer frames(BackupSource source, long from, long to) throws IOException {

@@ -5,7 +5,6 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
-import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -120,7 +119,7 @@ public final class Topics {
                 EpochFields.withLastVersion(creation.get(), isNewTable ? TableAdmin.lastVersion(cluster, topic) : 0);
         return cluster.then(before, (ring, config) -> {
                     if (config.isEmpty()) {
-                        put(ring, request, existing.isEmpty() && setsRetention(TopicRules.defaults(topic), options));
+                        ring.change(request);
                     }
                     return config.isEmpty();
                 })
@@ -184,26 +183,12 @@ public final class Topics {
         before.values().values().forEach(config -> TopicRules.change(config, options::apply));
         Map<String, TopicSettings> after = new TreeMap<>();
         cluster.then(before, (ring, config) -> {
-                    put(ring, TopicRules.change(config, options::apply), setsRetention(config, options));
+                    ring.change(TopicRules.change(config, options::apply));
                     return options.applyTo(TopicSettings.of(config));
                 })
                 .changed()
                 .forEach((ring, settings) -> after.put(ring.name(), settings));
         return Collections.unmodifiableMap(after);
-    }
-
-    private static boolean setsRetention(TopicConfig current, TopicOptions options) {
-        String period = options.apply(current).attributes().get(TopicRetention.ATTRIBUTE);
-        return period != null && !period.equals(current.attributes().get(TopicRetention.ATTRIBUTE));
-    }
-
-    private static void put(RingAdminClient ring, Command request, boolean setsRetention) {
-        if (!ring.change(request).fields().containsKey(TopicRules.KNOWS_RETENTION) && setsRetention) {
-            throw new AdminException(
-                    Reason.REFUSED,
-                    "ring " + ring.name()
-                            + " has stored the topic, but its release ignores the retention; remove the retention, and set it again after an upgrade");
-        }
     }
 
     /**

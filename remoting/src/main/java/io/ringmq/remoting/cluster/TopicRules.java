@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRules {
     public static final int MAX_QUEUES = 1 << 16;
 
-    /** The field of a response by which a ring confirms that it acts on a topic's retention. Earlier releases only store it. */
-    public static final String KNOWS_RETENTION = "knowsRetention";
+    /**
+     * An item among the attribute changes of a topic with a retention. Earlier releases would store the retention without
+     * effect. They refuse this item as malformed, and quote it in their error.
+     */
+    public static final String NEEDS_RETENTION = "a retention needs a later release of the broker";
 
     private static final int DEFAULT_QUEUES = 8;
     private static final String KEEP_ALIASES_IGNORED = "-" + TopicRetention.ATTRIBUTE;
@@ -123,8 +126,11 @@ public final class TopicRules {
                 .filter(name -> !desired.attributes().containsKey(name))
                 .map(name -> "-" + name);
         Stream<String> ignored = hasIgnoredAliases(current, desired) ? Stream.of(KEEP_ALIASES_IGNORED) : Stream.empty();
+        Stream<String> needs =
+                Stream.of(NEEDS_RETENTION).filter(item -> desired.attributes().containsKey(TopicRetention.ATTRIBUTE));
         return put(
-                desired, Stream.of(set, removed, ignored).flatMap(each -> each).collect(Collectors.joining(",")));
+                desired,
+                Stream.of(set, removed, ignored, needs).flatMap(each -> each).collect(Collectors.joining(",")));
     }
 
     private static boolean hasIgnoredAliases(TopicConfig current, TopicConfig desired) {

@@ -2,6 +2,7 @@ package io.ringmq.remoting.message;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -59,6 +60,64 @@ public final class TopicRetention {
                     "a retention is a whole number with the unit s, m, h or d, from 1s to 36500d, such as 30d");
         }
         return ms;
+    }
+
+    /** Returns whether a text is a value of an alias: a positive number, or -1. */
+    public static boolean isAliasValue(String value) {
+        return value.matches("-1|0*[1-9][0-9]{0,17}");
+    }
+
+    /** Returns the period that an alias stands for, or null if that is the retention of the ring or the value is invalid. */
+    public static @Nullable String ofAlias(String alias, @Nullable String value) {
+        if (value == null || !isAliasValue(value)) {
+            return null;
+        }
+        boolean inHours = alias.equals(RESERVE_TIME);
+        long number = Long.parseLong(value);
+        if (number < 0) {
+            return inHours ? null : format(MAX_MS);
+        }
+        return format(Math.min(MAX_MS, inHours ? TimeUnit.HOURS.toMillis(number) : number));
+    }
+
+    /**
+     * Returns the attributes that a ring stores for a change. A changed alias sets the retention, unless that changes
+     * too. A removed alias takes the retention with it if it stands for that period.
+     *
+     * @throws IllegalArgumentException if an alias is invalid, or both are set
+     */
+    public static Map<String, String> translateAliases(Map<String, String> before, Map<String, String> requested) {
+        List<String> changed = ALIASES.stream()
+                .filter(name -> !Objects.equals(before.get(name), requested.get(name)))
+                .toList();
+        if (!Objects.equals(before.get(ATTRIBUTE), requested.get(ATTRIBUTE))) {
+            Map<String, String> attributes = new TreeMap<>(requested);
+            attributes.keySet().removeIf(name -> ALIASES.contains(name) && !changed.contains(name));
+            return attributes;
+        }
+        List<String> set = changed.stream().filter(requested::containsKey).toList();
+        if (set.size() > 1) {
+            throw new IllegalArgumentException("set only one of the attributes " + String.join(" and ", set));
+        }
+        if (set.size() == 1) {
+            return withAlias(requested, set.get(0), Objects.requireNonNull(requested.get(set.get(0))));
+        }
+        long presentMs = parse(before.get(ATTRIBUTE));
+        return presentMs != NONE
+                        && changed.stream().anyMatch(alias -> parse(ofAlias(alias, before.get(alias))) == presentMs)
+                ? with(requested, null)
+                : requested;
+    }
+
+    private static Map<String, String> withAlias(Map<String, String> attributes, String alias, String value) {
+        if (!isAliasValue(value)) {
+            throw new IllegalArgumentException("the attribute " + alias + " is a positive number of "
+                    + (alias.equals(RESERVE_TIME) ? "hours" : "milliseconds") + ", or -1");
+        }
+        Map<String, String> changed = with(attributes, null);
+        changed.put(alias, value);
+        changed.compute(ATTRIBUTE, (name, none) -> ofAlias(alias, value));
+        return changed;
     }
 
     /**

@@ -163,13 +163,15 @@ public record ReplicaStatusBody(
      * @param damage the lost packs and damaged blocks that this node has found, each with its remedy
      * @param ignoredTopics the topics with an attribute about retention that has no effect; null on a follower and if
      *     there are none
+     * @param copying whether this leader may still need packs of the ring from which this one was restored
      */
     public record ArchiveView(
             long bytes,
             long pendingBytes,
             @Nullable String problem,
             List<String> damage,
-            @Nullable String ignoredTopics) {
+            @Nullable String ignoredTopics,
+            boolean copying) {
         public ArchiveView {
             damage = List.copyOf(damage);
         }

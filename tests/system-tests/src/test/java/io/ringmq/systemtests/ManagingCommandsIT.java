@@ -94,12 +94,16 @@ class ManagingCommandsIT {
         ringmq.fails(1, "topic create cmd-kept --retention 3650d", "archiveUrl");
         ringmq.ok("topic create cmd-kept -q 1 --retention 90m");
         producer.send(Message.of("cmd-kept", "one"));
+        long sentMs = await.clock().millis();
         JsonNode topic = ringmq.json("topic describe cmd-kept");
         assertEquals("90m", topic.at("/settings/0/attributes/ringmq.retention").asText());
         assertTrue(
                 topic.get("localBytes").asLong() > 0
                         && topic.get("archivedBytes").asLong() == 0,
                 topic::toString);
+        await.until(
+                "the message to be a second old", TIMEOUT, () -> await.clock().millis() - sentMs > 1_000);
+        ringmq.fails(1, "topic change cmd-kept --attribute retention.ms=1000", "--yes");
         ringmq.ok("topic change cmd-kept --retention 1s --yes");
         await.until(
                 "the message to expire",

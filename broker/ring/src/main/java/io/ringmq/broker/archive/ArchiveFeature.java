@@ -42,6 +42,7 @@ public final class ArchiveFeature implements Feature {
     private final @Nullable ArchiveTarget target;
     private final RetentionPolicy policy;
     private final IndexBudget indexBudget;
+    private final PackStore packs;
     private final DamageReport damage;
     private final BlockCache cache;
     private final ColdReads reads;
@@ -60,16 +61,16 @@ public final class ArchiveFeature implements Feature {
         target = runtime.archive();
         ArchiveTarget.Threads threads =
                 target == null ? new ArchiveTarget.Threads(runtime.executor(), runtime.executor()) : target.threads();
-        PackStore packs = new PackStore(
+        packs = new PackStore(
                 target == null ? null : target.store(), ring.group().name(), view.history());
         policy = new RetentionPolicy(view, settings, target != null);
         indexBudget = new IndexBudget(ring.proposals().budgets(), state, policy);
-        damage = new DamageReport(view, packs);
+        damage = new DamageReport(view, packs, ring.identity().ringName());
         memoryBytes = ring.proposals().budgets().borrowHeap(Share.ARCHIVE, this::usedMemoryBytes);
         cache = new BlockCache(this::cacheBytes, runtime.uptimeMs());
         reads = new ColdReads(state.index(), packs, damage, cache, threads.readers(), runtime.uptimeMs());
         view.queues().setBlockSource(reads);
-        archiver = makeArchiver(packs);
+        archiver = makeArchiver();
         schedulers = List.of(
                 scheduler(
                         "expired messages",
@@ -83,12 +84,12 @@ public final class ArchiveFeature implements Feature {
                         .every("the cache of the archive", BlockCache.KEEP_MS, runtime.executor(), cache::trim);
     }
 
-    private Archiver makeArchiver(PackStore packs) {
+    private Archiver makeArchiver() {
         long keepMs = target == null ? 0 : target.keepExpiredMs();
         return new Archiver(
                 ring,
                 List.of(
-                        term -> new ArchiveRounds(term, ring, policy, packs, this::packBytes),
+                        term -> new ArchiveRounds(term, ring, policy, packs, damage, this::packBytes),
                         term -> new ArchiveSweep(term, state, packs, damage, keepMs)));
     }
 
@@ -134,10 +135,19 @@ public final class ArchiveFeature implements Feature {
 
     /** Returns the part of the log that retention must keep. */
     public BackupHold hold() {
-        // A change of fileReservedTime can make topics outlast the log before the leader holds it for them.
-        boolean lacksHold = target != null
-                && policy.outlastingLog().anyMatch(topic -> topic.retentionMs() <= state.holdLogRetentionMs());
-        return new BackupHold(lacksHold ? 0 : state.holdOffset(), target != null && target.allowsGaps());
+        return new BackupHold(
+                unheldTopics().findAny().isPresent() ? 0 : state.holdOffset(), target != null && target.allowsGaps());
+    }
+
+    /**
+     * Returns the topics that this node would archive, but for which the leader does not hold the log. The leader has yet
+     * to act on a change of fileReservedTime, has a longer one, or has no store.
+     */
+    private Stream<RetainedTopic> unheldTopics() {
+        return policy.outlastingLog()
+                .filter(topic -> target != null
+                        && (topic.retentionMs() <= state.holdLogRetentionMs()
+                                || state.holdOffset() == ArchiveState.NO_HOLD));
     }
 
     /** Returns the compressed bytes that this replica has fetched for readers since it was opened. */
@@ -156,7 +166,8 @@ public final class ArchiveFeature implements Feature {
                 Math.max(0, fullSegmentsEnd - Math.max(log.startOffset(), state.holdOffset())),
                 problem(),
                 damage.findings(),
-                ring.group().isLeader() ? ignoredTopics() : null);
+                ring.group().isLeader() ? ignoredTopics() : null,
+                ring.group().isLeader() && state.blocks() > 0 && packs.mayInherit());
     }
 
     /** Searches the topics only if they have changed, because tools poll the status. */
@@ -181,6 +192,11 @@ public final class ArchiveFeature implements Feature {
         if (unkept != null) {
             return "the retention of " + unkept + " is longer than fileReservedTime, and this node has no store;"
                     + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime";
+        }
+        String unheld = ring.group().isLeader() ? null : names(unheldTopics().map(RetainedTopic::name));
+        if (unheld != null) {
+            return "this node keeps its whole log, because the leader does not archive " + unheld
+                    + "; give all nodes the same store and fileReservedTime";
         }
         return Stream.of(archiver.problem(), reads.problem(), indexBudget.problem())
                 .filter(Objects::nonNull)

@@ -45,6 +45,7 @@ final class ArchiveRounds implements Duty {
     private final SharedState view;
     private final RetentionPolicy policy;
     private final PackStore packs;
+    private final DamageReport report;
     private final LongSupplier packBytes;
 
     /** The topics that the current round has not finished. */
@@ -67,7 +68,14 @@ final class ArchiveRounds implements Duty {
     /** What a round covers: the log before an offset, for the retentions of a revision and that of the log. */
     private record Goal(long revision, long logRetentionMs, long endOffset) {}
 
-    ArchiveRounds(long term, RingServices ring, RetentionPolicy policy, PackStore packs, LongSupplier packBytes) {
+    ArchiveRounds(
+            long term,
+            RingServices ring,
+            RetentionPolicy policy,
+            PackStore packs,
+            DamageReport report,
+            LongSupplier packBytes) {
+        this.report = report;
         this.term = term;
         this.ring = ring;
         this.view = ring.view();
@@ -152,7 +160,7 @@ final class ArchiveRounds implements Duty {
                 + found.topic.name()
                 + " is damaged in the log, and no replica has supplied a copy, so the log is kept from there;"
                 + " start the other nodes, or give up the topic's damaged messages in this segment with: "
-                + DamageReport.skipCommand(found.topic, label(found.entry));
+                + report.skipCommand(found.topic, label(found.entry));
     }
 
     /** Returns the name, in the attribute {@code archive.skip}, of the damaged messages in the segment of an entry. */

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *  no            yes           an orphan, which is deleted once no record can add it any more
  *  yes           no            copied from an earlier incarnation if that has it, and otherwise reported as lost
  * </pre>
+ *
+ * <p>A pack that this ring cannot have uploaded shows that a copy of the ring runs, or ran, with the same incarnation.
+ * The other ring may need every object, so nothing is uploaded or deleted while such a pack exists.
  */
 final class ArchiveSweep implements Duty {
     /** The longest pause between two passes, unless the archive is large. A release makes a pass due sooner. */
@@ -38,6 +40,9 @@ final class ArchiveSweep implements Duty {
 
     /** The shortest time for which expired packs stay, so that the reads that have begun can end. */
     private static final long MIN_KEEP_MS = 10_000;
+
+    /** The time for which an upload without a record stays, in case it is the first pack of another copy of the ring. */
+    private static final long ORPHAN_KEEP_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int PAGE = ObjectStore.MAX_PAGE;
 
@@ -58,6 +63,7 @@ final class ArchiveSweep implements Duty {
     /** The progress of one comparison. */
     private static final class Pass {
         final List<String> ancestors;
+        final long startMs;
         final Map<Integer, RetainedTopic> topics = new HashMap<>();
         String lastName = "";
 
@@ -66,7 +72,8 @@ final class ArchiveSweep implements Duty {
 
         int pages;
 
-        Pass(List<String> ancestors) {
+        Pass(List<String> ancestors, long startMs) {
+            this.startMs = startMs;
             this.ancestors = ancestors;
         }
     }
@@ -106,9 +113,10 @@ final class ArchiveSweep implements Duty {
             hasReleased = true;
             return new ArchiveCommand.ReleasePacks(term, expired).toRecord();
         }
-        Pass current = pass == null ? begin() : pass;
+        Pass current = pass == null ? begin(nowMs) : pass;
         if (!compareNextPage(current)) {
             pass = null;
+            packs.compared();
             earliestPassMs = nowMs + PAUSE_PER_PAGE_MS * current.pages;
             nextPassMs = nowMs + INTERVAL_MS;
         }
@@ -116,8 +124,8 @@ final class ArchiveSweep implements Duty {
         return orphans.isEmpty() ? null : new ArchiveCommand.ReleasePacks(term, List.of()).toRecord();
     }
 
-    private Pass begin() throws IOException {
-        Pass next = new Pass(packs.ancestors());
+    private Pass begin(long nowMs) throws IOException {
+        Pass next = new Pass(packs.ancestors(), nowMs);
         state.topics().forEach(topic -> next.topics.put(topic.id(), topic));
         hasReleased = false;
         pass = next;
@@ -156,11 +164,31 @@ final class ArchiveSweep implements Duty {
         return moreListed || moreIndexed;
     }
 
+    /**
+     * Returns whether a pack that is not in the index has expired, or is an old upload that was interrupted.
+     *
+     * @throws IOException if it belongs to another copy of the ring. Every upload starts at the end of its topic's archive
+     */
+    private boolean isDisposable(Pass current, Stored object, long modifiedMs) throws IOException {
+        RetainedTopic topic = current.topics.get(object.topicId());
+        if (topic == null
+                ? !state.hasIssued(object.topicId())
+                : object.position() > topic.extent().end().position()) {
+            throw packs.foundForeign(object);
+        }
+        return topic == null
+                || object.position() < topic.extent().start().position()
+                || current.startMs - modifiedMs >= ORPHAN_KEEP_MS;
+    }
+
     /** Handles a name that at least one side has, and returns whether a pack was copied. */
     private boolean compare(Pass current, ObjectStore.@Nullable Entry object, @Nullable Pack pack) throws IOException {
         if (pack == null) {
             current.lastName = Objects.requireNonNull(object).name();
-            Optional.ofNullable(PackStore.parse(current.lastName)).ifPresent(orphans::add);
+            Stored stored = PackStore.parse(current.lastName);
+            if (stored != null && isDisposable(current, stored, object.modifiedMs())) {
+                orphans.add(stored);
+            }
             return false;
         }
         current.lastName = packs.name(pack);

@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +31,15 @@ final class DamageReport {
 
     private final SharedState view;
     private final PackStore packs;
+    private final String ringName;
 
     /** The findings by the label of their pack or block. */
     private final Map<String, Finding> findings = new LinkedHashMap<>();
 
-    private record Finding(RetainedTopic topic, Pack pack, String text) {}
+    private record Finding(RetainedTopic topic, Pack pack, String cause) {}
 
-    DamageReport(SharedState view, PackStore packs) {
+    DamageReport(SharedState view, PackStore packs, String ringName) {
+        this.ringName = ringName;
         this.view = view;
         this.packs = packs;
     }
@@ -52,23 +54,23 @@ final class DamageReport {
     /** Records a pack that the store lacks. */
     void reportPack(RetainedTopic topic, Pack pack, String fault) {
         if (isWanted(pack.label())) {
-            add(
-                    pack.label(),
-                    new Finding(topic, pack, describe(topic, pack, offsets(topic, pack), fault, pack.label())));
+            add(pack.label(), new Finding(topic, pack, cause(topic, offsets(topic, pack), packs.name(pack), fault)));
         }
     }
 
     /** Records that a block could not be read because its pack is missing, and returns the text for its reader. */
     String missing(RetainedTopic topic, Pack pack, Block block) {
         reportPack(topic, pack, "is missing");
-        return describe(topic, pack, offsets(block, block), "is missing", pack.label());
+        return describe(
+                pack.label(),
+                new Finding(topic, pack, cause(topic, offsets(block, block), packs.name(pack), "is missing")));
     }
 
     /** Records a block with a wrong checksum, and returns the text for its reader. */
     String damaged(RetainedTopic topic, Pack pack, Block block) {
-        String text = describe(topic, pack, offsets(block, block), "is damaged", pack.label(block));
-        add(pack.label(block), new Finding(topic, pack, text));
-        return text;
+        Finding finding = new Finding(topic, pack, cause(topic, offsets(block, block), packs.name(pack), "is damaged"));
+        add(pack.label(block), finding);
+        return describe(pack.label(block), finding);
     }
 
     /** Records that a pack is in the store. */
@@ -86,7 +88,9 @@ final class DamageReport {
         findings.entrySet()
                 .removeIf(each -> !isNeeded(each.getValue().topic, each.getValue().pack)
                         || each.getValue().topic.skipped().contains(each.getKey()));
-        return findings.values().stream().map(Finding::text).toList();
+        return findings.entrySet().stream()
+                .map(each -> describe(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private synchronized boolean isWanted(String label) {
@@ -96,13 +100,13 @@ final class DamageReport {
     private synchronized void add(String label, Finding finding) {
         if (isWanted(label) && isNeeded(finding.topic, finding.pack)) {
             findings.put(label, finding);
-            LOG.error(finding.text);
+            LOG.error(describe(label, finding));
         }
     }
 
-    private String describe(RetainedTopic topic, Pack pack, String offsets, String fault, String label) {
-        return cause(topic, offsets, packs.name(pack), fault) + "; put the object back, or skip these messages with: "
-                + skipCommand(topic, label);
+    private String describe(String label, Finding finding) {
+        return finding.cause + "; put the object back, or skip the topic's lost messages with: "
+                + skipCommand(finding.topic, label);
     }
 
     static String cause(RetainedTopic topic, String offsets, String object, String fault) {
@@ -110,12 +114,18 @@ final class DamageReport {
                 + " " + fault;
     }
 
-    /** Returns the command that adds a label to those that a topic skips. */
-    static String skipCommand(RetainedTopic topic, String label) {
-        String labels = Stream.concat(
-                        topic.skipped().stream().filter(known -> known.matches("[0-9a-z-]+")), Stream.of(label))
-                .collect(Collectors.joining(" "));
-        return "ringmq topic change " + topic.name() + " --attribute '" + TopicRetention.SKIP + "=" + labels + "'";
+    /** Returns the command that skips a label. It replaces the attribute, so it has all other known labels of the topic too. */
+    synchronized String skipCommand(RetainedTopic topic, String label) {
+        Set<String> labels = new TreeSet<>(topic.skipped());
+        labels.removeIf(known -> !known.matches("[0-9a-z-]+"));
+        findings.forEach((other, finding) -> {
+            if (finding.topic.equals(topic)) {
+                labels.add(other);
+            }
+        });
+        labels.add(label);
+        return "ringmq topic change " + topic.name() + " --ring " + ringName + " --attribute '" + TopicRetention.SKIP
+                + "=" + String.join(" ", labels) + "'";
     }
 
     private String offsets(RetainedTopic topic, Pack pack) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,8 @@ final class PackStore {
     private final @Nullable ObjectStore store;
     private final String root;
     private final RingHistory history;
+    private volatile @Nullable Stored foreign;
+    private volatile long comparedIncarnation;
 
     /** An object with the name of a pack. */
     record Stored(String name, int topicId, long position) {}
@@ -71,12 +74,45 @@ final class PackStore {
                 : null;
     }
 
+    /** Refuses uploads and omits deletions until the next complete comparison, and returns the reason. */
+    IOException foundForeign(Stored object) {
+        foreign = object;
+        return foreignPack(object);
+    }
+
+    private boolean hasForeign() {
+        Stored found = foreign;
+        return found != null && found.name().startsWith(directory());
+    }
+
+    private static IOException foreignPack(Stored object) {
+        return new IOException(
+                "the store has a pack " + object.name() + " that this ring has not uploaded, as after a restore or"
+                        + " a copy of its disks without the file RESTORED; stop its nodes and create that file in each dataDir");
+    }
+
+    /** Records that the whole directory has been compared with the index, and the inherited packs copied into it. */
+    void compared() {
+        foreign = null;
+        comparedIncarnation = history.incarnation();
+    }
+
+    /** Returns whether some packs may exist only in the directory of an earlier incarnation. */
+    boolean mayInherit() {
+        return history.origin() != history.incarnation() && comparedIncarnation != history.incarnation();
+    }
+
     void put(Pack pack, Content content) throws IOException {
+        if (hasForeign()) {
+            throw foreignPack(Objects.requireNonNull(foreign));
+        }
         store().put(name(pack), content);
     }
 
     void delete(Stored object) throws IOException {
-        store().delete(object.name());
+        if (!hasForeign()) {
+            store().delete(object.name());
+        }
     }
 
     /** Returns a page of this incarnation's objects after a name, or after none if that is empty. */

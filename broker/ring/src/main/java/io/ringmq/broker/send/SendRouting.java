@@ -46,7 +46,8 @@ final class SendRouting {
      */
     Destination destination(Call call, SendRequest send) {
         requireAllowedName(send.topic());
-        if (topics.stage() != RingStage.OPEN) {
+        // A closed ring takes dead letters, which a consumer must store before it can go on.
+        if (topics.stage() != RingStage.OPEN && !(topics.stage() == RingStage.CLOSED && isExhaustedRetry(send))) {
             throw new RefusedException(Reason.FORBIDDEN, "this ring is being retired; send to another ring");
         }
         TopicResolver.ResolvedTopic topic = find(call, send);

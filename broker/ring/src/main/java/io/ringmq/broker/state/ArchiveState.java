@@ -8,6 +8,7 @@ import io.ringmq.broker.state.ArchiveCommand.QueueStart;
 import io.ringmq.broker.state.ArchiveCommand.ReleasePacks;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.store.state.Family;
+import io.ringmq.store.state.FrozenState;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
@@ -33,6 +34,7 @@ public final class ArchiveState implements StatePart {
     public static final long NO_HOLD = Long.MAX_VALUE;
 
     private final ArchiveIndex index;
+    private final CatalogState catalog;
     private final RingTime time;
     private final Map<String, RetainedTopic> topics = new ConcurrentSkipListMap<>();
     private final List<RetainedTopic> changedInRun = new ArrayList<>();
@@ -47,6 +49,7 @@ public final class ArchiveState implements StatePart {
 
     ArchiveState(StateStore store, CatalogState catalog, RingTime time) {
         this.time = time;
+        this.catalog = catalog;
         index = new ArchiveIndex(store);
         lastIndex = store.appliedIndex();
         publishedIndex = lastIndex;
@@ -56,12 +59,12 @@ public final class ArchiveState implements StatePart {
             holdLogRetentionMs = ByteBuffer.wrap(value).getLong(2 * Long.BYTES);
         });
         if (revision > 0) {
-            loadTopics(catalog);
+            loadTopics();
             countBlocks();
         }
     }
 
-    private void loadTopics(CatalogState catalog) {
+    private void loadTopics() {
         Map<Integer, Topic> byId = new HashMap<>();
         catalog.forEachTopic(topic -> byId.put(topic.id(), topic));
         index.forEach(
@@ -92,6 +95,17 @@ public final class ArchiveState implements StatePart {
 
     public @Nullable RetainedTopic topic(String name) {
         return topics.get(name);
+    }
+
+    /** Returns whether a topic has or had this id. */
+    public boolean hasIssued(int topicId) {
+        return catalog.hasIssued(topicId);
+    }
+
+    /** Returns whether any topic ever had a retention in a frozen state. */
+    public static boolean isUsedIn(FrozenState state) {
+        return FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_4
+                && state.get(Family.ARCHIVE, ArchiveIndex.key(ArchiveIndex.HOLD).toBytes()) != null;
     }
 
     /** Returns the number of times that a retention was set or changed. Read it before the topics. */

@@ -30,7 +30,7 @@ final class CatalogState implements CatalogView {
 
     private final FormerConsumers former;
 
-    private int nextTopicId;
+    private volatile int nextTopicId;
     private final AtomicLong topicVersion = new AtomicLong();
     private volatile @Nullable LeaderAddress leaderAddress;
 
@@ -99,7 +99,7 @@ final class CatalogState implements CatalogView {
         if (existing != null && (onlyIfAbsent || existing.config().equals(config))) {
             return false;
         }
-        Topic topic = existing == null ? new Topic(nextTopicId++, config, growth) : existing;
+        Topic topic = existing == null ? new Topic(issueTopicId(), config, growth) : existing;
         changeAndCount(config.name(), () -> {
             topic.configure(config);
             topics.put(config.name(), topic);
@@ -327,5 +327,15 @@ final class CatalogState implements CatalogView {
     @Override
     public @Nullable LeaderAddress leaderAddress() {
         return leaderAddress;
+    }
+
+    private int issueTopicId() {
+        int id = nextTopicId;
+        nextTopicId = id + 1;
+        return id;
+    }
+
+    boolean hasIssued(int topicId) {
+        return topicId < nextTopicId;
     }
 }

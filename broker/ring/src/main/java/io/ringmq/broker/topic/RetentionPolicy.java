@@ -9,7 +9,6 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -22,9 +21,6 @@ public final class RetentionPolicy {
     private static final long MIN_PRECISION_MS = 1_000;
     private static final long MAX_PRECISION_MS = TimeUnit.HOURS.toMillis(1);
     private static final int PRECISION_DIVISOR = 100;
-
-    /** An alias that means no limit in Kafka, and no retention of the topic's own in RocketMQ. */
-    private static final long UNSET = -1;
 
     private final SharedState view;
     private final RetentionSettings settings;
@@ -111,43 +107,12 @@ public final class RetentionPolicy {
         if (view.featureLevel() < FeatureLevel.LEVEL_4 || reasonUnsupported(requested) != null) {
             return requested;
         }
-        List<String> changed = TopicRetention.ALIASES.stream()
-                .filter(name -> changes(requested, existing, name))
-                .toList();
-        if (changes(requested, existing, TopicRetention.ATTRIBUTE)) {
-            Map<String, String> attributes = new TreeMap<>(requested.attributes());
-            attributes.keySet().removeIf(name -> TopicRetention.ALIASES.contains(name) && !changed.contains(name));
-            return requested.withAttributes(attributes);
+        try {
+            return requested.withAttributes(TopicRetention.translateAliases(
+                    existing == null ? Map.of() : existing.attributes(), requested.attributes()));
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        if (changed.isEmpty()) {
-            return requested;
-        }
-        List<String> set =
-                changed.stream().filter(requested.attributes()::containsKey).toList();
-        if (set.size() > 1) {
-            throw invalid("set only one of the attributes " + String.join(" and ", set));
-        }
-        Map<String, String> attributes = TopicRetention.with(requested.attributes(), null);
-        for (String alias : set) {
-            String value = Objects.requireNonNull(requested.attributes().get(alias));
-            attributes.put(alias, value);
-            attributes.compute(TopicRetention.ATTRIBUTE, (name, none) -> periodOf(alias, value));
-        }
-        return requested.withAttributes(attributes);
-    }
-
-    private static @Nullable String periodOf(String alias, String value) {
-        boolean inHours = alias.equals(TopicRetention.RESERVE_TIME);
-        long number = value.matches("-1|[0-9]{1,18}") ? Long.parseLong(value) : 0;
-        if (number == 0) {
-            throw invalid("the attribute " + alias + " is a positive number of " + (inHours ? "hours" : "milliseconds")
-                    + ", or -1");
-        }
-        if (number == UNSET) {
-            return inHours ? null : TopicRetention.format(TopicRetention.MAX_MS);
-        }
-        return TopicRetention.format(
-                Math.min(TopicRetention.MAX_MS, inHours ? TimeUnit.HOURS.toMillis(number) : number));
     }
 
     private static boolean changes(TopicConfig requested, @Nullable TopicConfig existing, String attribute) {

@@ -3,6 +3,7 @@ package io.ringmq.broker.topic;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
@@ -137,7 +138,7 @@ final class TopicChecks {
                 attributes.put(change.substring(1, equals), change.substring(equals + 1));
             } else if (change.startsWith("-") && change.length() > 1 && equals < 0) {
                 attributes.remove(change.substring(1));
-            } else {
+            } else if (!change.equals(TopicRules.NEEDS_RETENTION)) {
                 throw new RefusedException(
                         Reason.INVALID, "attribute change '" + change + "' must be +name=value or -name");
             }

@@ -105,12 +105,7 @@ public final class TopicFeature implements Feature {
                 TopicRules.keepsAliasesIgnored(header) ? requested : retention.translateAliases(requested));
         List<ProposedRecord> records = new ArrayList<>(versionsFromOtherRings(request, config));
         records.addAll(creations.topic(config, Cause.OPERATOR, Caller.ofAdmitted(request)));
-        Command done = request.reply(ResponseCode.SUCCESS, null);
-        Command response = config.attributes().containsKey(TopicRetention.ATTRIBUTE)
-                ? done.withField(TopicRules.KNOWS_RETENTION, "true")
-                : done;
-        ProposalHandlers.propose(
-                proposals, request, new RouteAnnouncingResponder(responder, routes), records, results -> response);
+        propose(request, responder, records);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ringmq.broker.verify;
 
+import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.server.admin.ReplicaDigestBody;
 import io.ringmq.store.commitlog.CommitLog;
@@ -43,8 +44,10 @@ final class ReplicaDigest {
                 continue;
             }
             // A replica of an earlier release has no such part.
-            int level = family == Family.ARCHIVE ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
-            if (!family.isCreatedLazily() || FeatureLevel.storedIn(state) >= level) {
+            boolean exists = family == Family.ARCHIVE
+                    ? ArchiveState.isUsedIn(state)
+                    : !family.isCreatedLazily() || FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_3;
+            if (exists) {
                 todo.add(new FamilyDigest(family, mark.fromOffset(), state));
             }
         }

@@ -1,5 +1,6 @@
 package io.ringmq.broker.archive;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.backup.store.MemoryObjectStore;
@@ -195,6 +196,13 @@ final class ArchivingRing implements AutoCloseable {
 
     ReplicaStatusBody.ArchiveView status() {
         return ring.ring().archive().status();
+    }
+
+    static void assertRefused(String part, Reply reply) {
+        assertNotEquals(ResponseCode.SUCCESS, reply.response().code());
+        assertTrue(
+                String.valueOf(reply.response().remark()).contains(part),
+                reply.response().remark());
     }
 
     static List<Long> range(long from, long to) {

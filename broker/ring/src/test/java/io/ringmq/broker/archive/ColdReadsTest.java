@@ -3,6 +3,7 @@ package io.ringmq.broker.archive;
 import static io.ringmq.broker.archive.ArchivingRing.range;
 import static io.ringmq.broker.archive.ArchivingRing.remedy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,12 +18,15 @@ import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.SearchOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
@@ -311,6 +315,49 @@ class ColdReadsTest {
     }
 
     @Test
+    void oneCommandSkipsAllKnownDamageInThisRing() {
+        List<Block> damaged = blocks().subList(0, 2);
+        for (Block block : damaged) {
+            node.objects.flipBit(node.packs().get(0), 8 * (block.position() + 20));
+            node.pull("t", block.firstOffset()).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        }
+        String report = node.status().damage().get(0);
+        assertTrue(report.contains("topic change t --ring ring-0 --attribute"), report);
+        node.put("t", remedy(report));
+        assertEquals(range(damaged.get(1).endOffset(), ALL), node.pullAll("t", 0, "*"));
+    }
+
+    @Test
+    void aClosedRingTakesTheCopyOfADeadLetterAndNoOtherSend() {
+        for (String topic : List.of("t", "padding")) {
+            node.ring.handle(TopicRules.delete(topic)).response(ResponseCode.SUCCESS);
+        }
+        node.ring.handle(RingStage.CLOSED.request()).response(ResponseCode.SUCCESS);
+        ArchivingRing.assertRefused("being retired", sendRetry(16));
+        sendRetry(0).response(ResponseCode.SUCCESS);
+        assertEquals(1, node.ring.messages(TopicNames.deadLetter("cg")).size());
+    }
+
+    private Reply sendRetry(int maxRetries) {
+        SendMessageHeader header = new SendMessageHeader(
+                "cg",
+                TopicNames.retry("cg"),
+                TopicNames.AUTO_CREATE_TEMPLATE,
+                1,
+                0,
+                0,
+                1,
+                0,
+                "",
+                1,
+                false,
+                maxRetries,
+                false);
+        return node.ring.handle(
+                Command.request(RequestCode.SEND_MESSAGE_V2, header).withBody(new byte[1]));
+    }
+
+    @Test
     void aGroupCanBeResetPastADamagedBlock() {
         Block damaged = blocks().get(0);
         node.objects.flipBit(node.packs().get(0), 100);
@@ -356,8 +403,10 @@ class ColdReadsTest {
         node.restart(true);
         assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
 
+        assertTrue(node.status().copying());
         node.timer.advance(5_000);
         assertEquals(2 * inherited.size(), node.packs().size());
+        assertFalse(node.status().copying());
         node.ring
                 .handle(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicHeader("t"))
                 .response(ResponseCode.SUCCESS);

@@ -1,6 +1,7 @@
 package io.ringmq.broker.archive;
 
 import static io.ringmq.broker.archive.ArchivingRing.DAY_MS;
+import static io.ringmq.broker.archive.ArchivingRing.assertRefused;
 import static io.ringmq.broker.archive.ArchivingRing.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,17 +13,10 @@ import io.ringmq.backup.store.MemoryObjectStore.Call;
 import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.retention.BackupHold;
 import io.ringmq.broker.ring.TestRing;
-import io.ringmq.broker.state.Records;
-import io.ringmq.broker.state.TopicConfig;
-import io.ringmq.broker.topic.CatalogBodies;
-import io.ringmq.broker.twin.Reply;
-import io.ringmq.remoting.body.TopicBodies;
-import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.QueryHeaders.ViewMessageHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
-import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -35,9 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicRetentionTest {
     private final ArchivingRing node = new ArchivingRing();
@@ -49,17 +44,6 @@ class TopicRetentionTest {
 
     private long minOffset(String topic) {
         return node.ring.view().minOffset(topic, 0);
-    }
-
-    private static Map<String, String> attributes(TestRing ring, String topic) {
-        return Objects.requireNonNull(ring.view().topic(topic)).attributes();
-    }
-
-    private static void assertRefused(String part, Reply reply) {
-        assertNotEquals(ResponseCode.SUCCESS, reply.response().code());
-        assertTrue(
-                String.valueOf(reply.response().remark()).contains(part),
-                reply.response().remark());
     }
 
     @Test
@@ -170,7 +154,8 @@ class TopicRetentionTest {
         node.archiveAndDelete();
         assertEquals(0, node.ring.group().log().startOffset());
         assertEquals(
-                new ReplicaStatusBody.ArchiveView(0, 2 * TestRing.SEGMENT_BYTES, "connection refused", List.of(), null),
+                new ReplicaStatusBody.ArchiveView(
+                        0, 2 * TestRing.SEGMENT_BYTES, "connection refused", List.of(), null, false),
                 node.status());
 
         node.mendStore();
@@ -308,7 +293,7 @@ class TopicRetentionTest {
         node.pass(0);
         node.pass(ArchivingRing.KEEP_EXPIRED_MS);
         assertEquals(List.of(), node.packs());
-        assertEquals(new ReplicaStatusBody.ArchiveView(0, 0, null, List.of(), null), node.status());
+        assertEquals(new ReplicaStatusBody.ArchiveView(0, 0, null, List.of(), null, false), node.status());
     }
 
     @Test
@@ -329,7 +314,7 @@ class TopicRetentionTest {
     }
 
     @Test
-    void orphansAreSweptAndForeignObjectsStay() throws IOException {
+    void orphansAreSweptAfterADayAndOtherObjectsStay() throws IOException {
         node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 5);
         node.faults = (call, name, effect) -> {
@@ -340,133 +325,57 @@ class TopicRetentionTest {
             }
         };
         node.archiveAndDelete();
-        String directory = node.packs().get(0).replaceFirst("[^/]*$", "");
         for (int i = 0; i < 1_500; i++) {
-            node.objects.put(directory + "%010d-%019d-%016x.zst".formatted(i % 30, i, i), Content.of(new byte[1]));
+            node.objects.put(
+                    node.packs().get(0).replaceFirst("[0-9a-f]{16}\\.zst", "%016x.zst".formatted(i)),
+                    Content.of(new byte[1]));
         }
-        node.objects.put(directory + "notes.txt", Content.of(new byte[1]));
-        node.pass(TimeUnit.HOURS.toMillis(1));
+        String notes = node.packs().get(0).replaceFirst("[^/]*$", "notes.txt");
+        node.objects.put(notes, Content.of(new byte[1]));
+        node.pass(DAY_MS / 2);
+        assertEquals(1_503, node.packs().size());
+        node.pass(DAY_MS / 2);
         assertEquals(2, node.packs().size());
-        assertEquals(directory + "notes.txt", node.packs().get(1));
+        assertEquals(notes, node.packs().get(1));
         assertEquals(range(0, 5), node.pullAll("t", 0, "*"));
     }
 
-    @Test
-    void theAttributesOfRocketMqAndKafkaSetTheRetention() {
-        node.put("t", "+reserve.time=720");
-        assertEquals(Map.of("reserve.time", "720", "ringmq.retention", "30d"), attributes(node.ring, "t"));
-        node.put("t", "+retention.ms=90001");
-        assertEquals(Map.of("retention.ms", "90001", "ringmq.retention", "91s"), attributes(node.ring, "t"));
-        node.put("t", "-retention.ms");
-        assertEquals(Map.of(), attributes(node.ring, "t"));
-        node.put("t", "+reserve.time=-1");
-        assertEquals(Map.of("reserve.time", "-1"), attributes(node.ring, "t"));
-        assertNull(node.status().ignoredTopics());
-    }
-
-    @Test
-    void aListOfTopicsChangesARetentionOnlyIfItSaysSo() {
-        node.put("t", "+reserve.time=720,+archive.skip=ab,+owner=shop");
-        node.send("t", 0, 3);
+    /** The ring is an old copy of another, which has gone on with the same topic or has created a new one. */
+    @ParameterizedTest
+    @CsvSource({"0, 1000000", "100, 0"})
+    void thePacksOfAnotherCopyOfTheRingStopTheArchive(int laterTopics, long position) throws IOException {
+        node.put("t", "+ringmq.retention=30d");
+        node.send("t", 0, 5);
         node.archiveAndDelete();
-        node.pass(10 * DAY_MS);
-        putList(Map.of());
-        node.pass(0);
-        assertEquals(range(0, 3), node.pullAll("t", 0, "*"));
-        assertEquals(
-                Map.of("reserve.time", "720", "ringmq.retention", "30d", "archive.skip", "ab"),
-                attributes(node.ring, "t"));
-
-        putList(Map.of("reserve.time", "1", "-archive.skip", ""));
-        assertEquals(
-                Map.of("reserve.time", "1", "ringmq.retention", "30d"),
-                attributes(node.ring, "t"),
-                "a copied alias has no effect");
-        putList(Map.of("+reserve.time", "480"));
-        assertEquals(Map.of("reserve.time", "480", "ringmq.retention", "20d"), attributes(node.ring, "t"));
-        putList(Map.of("-reserve.time", ""));
-        assertEquals(Map.of(), attributes(node.ring, "t"));
-    }
-
-    private void putList(Map<String, String> attributes) {
-        TopicBodies.TopicConfig item = TopicRules.with(TopicRules.defaults("t"), 2, 2, true, true, attributes);
-        node.ring
-                .handle(Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, Map.of())
-                        .withBody(new TopicBodies.TopicConfigList(List.of(item)).encode()))
-                .response(ResponseCode.SUCCESS);
-    }
-
-    @Test
-    void anAliasDoesNotOutlastTheRetentionThatItSet() {
-        node.put("t", "+reserve.time=720");
-        node.put("t", "+ringmq.retention=1d");
-        node.put("t", "+reserve.time=720");
-        assertEquals("30d", attributes(node.ring, "t").get("ringmq.retention"));
-    }
-
-    @Test
-    void aRetentionThatCannotBeKeptIsRefusedWithTheWayOut() {
-        try (TestRing ring = new TestRing()) {
-            assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=73h"));
-            assertRefused("set archiveUrl or backupUrl", ArchivingRing.put(ring, "t", 1, "+reserve.time=73"));
-            assertRefused("such as 30d", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=0s"));
-            assertRefused("number of hours", ArchivingRing.put(ring, "t", 1, "+reserve.time=1d"));
-            assertRefused(
-                    "compacted", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h,+cleanup.policy=COMPACTION"));
-            assertRefused("dead letters", ArchivingRing.put(ring, "%DLQ%g", 1, "+ringmq.retention=1h"));
-            assertNull(ring.view().topic("t"));
-            ArchivingRing.put(ring, "t", 1, "+ringmq.retention=3d").response(ResponseCode.SUCCESS);
-        }
-    }
-
-    @Test
-    void anAttributeNamedRetentionBelongsToItsUser() {
-        node.put("t", "+retention=gold");
-        node.put("t", "+retention=1s");
+        int topicId =
+                Objects.requireNonNull(node.ring.parts().shared().archive().topic("t"))
+                                .id()
+                        + laterTopics;
+        String foreign =
+                node.packs().get(0).replaceFirst("[^/]*$", "%010d-%019d-%016x.zst".formatted(topicId, position, 1));
+        node.objects.put(foreign, Content.of(new byte[1]));
+        List<String> before = node.packs();
+        node.pass(2 * DAY_MS);
         node.send("t", 0, 1);
+        node.archiveAndDelete();
+        assertEquals(before, node.packs());
+        assertTrue(String.valueOf(node.status().problem()).contains("RESTORED"));
+
+        node.objects.delete(foreign);
         node.pass(0);
-        assertEquals(0, minOffset("t"));
+        assertEquals(6, archivedEnd("t", 0));
+        assertNull(node.status().problem());
     }
 
     @Test
-    void aRetentionThatAnEarlierReleaseHasStoredIsNotConfirmed() {
-        try (TestRing ring = TestRing.upgraded(null)) {
-            ring.propose(Records.putTopic(
-                    TopicConfig.of("t", 1).withAttributes(Map.of(TopicRetention.ATTRIBUTE, "1h")), false));
-            ring.raiseLevel();
-            assertRefused("--retention default", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h"));
-            ArchivingRing.put(ring, "t", 1, "-ringmq.retention").response(ResponseCode.SUCCESS);
-            ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h").response(ResponseCode.SUCCESS);
-            ArchivingRing.put(ring, "t", 2, "+ringmq.retention=1h").response(ResponseCode.SUCCESS);
-            assertNull(ring.ring().archive().status().ignoredTopics());
-        }
-    }
-
-    @Test
-    void anAttributeFromBeforeTheUpgradeHasNoEffectUntilTheRetentionIsSet() {
-        try (TestRing ring = TestRing.upgraded(null)) {
-            assertRefused("feature level 4", ArchivingRing.put(ring, "t", 1, "+ringmq.retention=1h"));
-            ArchivingRing.put(ring, "t", 1, "+retention.ms=1000").response(ResponseCode.SUCCESS);
-            ring.send("t", "old", "").response(ResponseCode.SUCCESS);
-            ring.raiseLevel();
-            ArchivingRing.put(ring, "t", 2, "+retention.ms=1000").response(ResponseCode.SUCCESS);
-            ring.timer.advance(10_000);
-            assertEquals(0, ring.view().minOffset("t", 0));
-            assertEquals("t", ring.ring().archive().status().ignoredTopics());
-
-            TopicBodies.TopicConfig old =
-                    CatalogBodies.of(Objects.requireNonNull(ring.view().topic("t")));
-            node.ring
-                    .handle(TopicRules.create(
-                                    "t", List.of(old), config -> config, config -> new IllegalStateException())
-                            .orElseThrow())
-                    .response(ResponseCode.SUCCESS);
-            assertEquals(old.attributes(), attributes(node.ring, "t"), "nor in a ring to which the topic is extended");
-
-            ArchivingRing.put(ring, "t", 2, "+ringmq.retention=1s").response(ResponseCode.SUCCESS);
-            ring.timer.advance(100);
-            assertEquals(1, ring.view().minOffset("t", 0));
-            assertNull(ring.ring().archive().status().ignoredTopics());
-        }
+    void aLeaderWithoutTheStoreDoesNotReleaseTheLogOfOtherNodes() {
+        node.put("t", "+ringmq.retention=30d");
+        node.send("t", 0, 1);
+        node.restart(false);
+        node.pass(0);
+        node.restart(true);
+        node.ring.stepDown();
+        assertEquals(0, node.ring.ring().uploadHold().fromOffset());
+        assertTrue(String.valueOf(node.status().problem()).contains("the same store"));
     }
 }

@@ -12,6 +12,8 @@ import io.ringmq.client.admin.TopicDescription;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.TopicSummary;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.TopicRetention;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,7 +197,7 @@ public final class TopicCommand {
     private boolean expiresMessages(TopicOptions options, TopicDescription topic) {
         return topic.queues().stream().anyMatch(queue -> {
             TopicSettings before = Objects.requireNonNull(topic.settings().get(queue.ring()));
-            Optional<Duration> after = options.applyTo(before).retention();
+            Optional<Duration> after = retentionAfter(options, before);
             Instant oldest = queue.firstAt();
             if (oldest == null || after.equals(before.retention())) {
                 return false;
@@ -204,6 +206,15 @@ public final class TopicCommand {
                             oldest.plus(period).isBefore(session.clock().instant()))
                     .orElse(Objects.requireNonNullElse(topic.size().archivedBytes(), 0L) > 0);
         });
+    }
+
+    private static Optional<Duration> retentionAfter(TopicOptions options, TopicSettings before) {
+        if (TopicConfig.requestsCompaction(before.attributes())) {
+            return before.retention();
+        }
+        Map<String, String> stored = TopicRetention.translateAliases(
+                before.attributes(), options.applyTo(before).attributes());
+        return new TopicSettings(1, 1, true, true, stored).retention();
     }
 
     /** Returns the number of messages in the queues that consumers would no longer read after the change. */

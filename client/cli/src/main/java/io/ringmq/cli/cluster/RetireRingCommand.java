@@ -93,7 +93,7 @@ final class RetireRingCommand implements Callable<Integer> {
                     new Fields().with("done", true).with("rings", values));
             if (!values.isEmpty()) {
                 output.note(
-                        "To free its memory and disk space, drop it from the setting rings with the next rolling restart, and then delete its directory in dataDir.");
+                        "To free its memory and disk space, drop it from the setting rings with the next rolling restart, and then delete its directory in dataDir, and its archive in the store if it has one.");
                 setting.apply(output, values);
             }
         }

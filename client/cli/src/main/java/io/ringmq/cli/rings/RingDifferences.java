@@ -12,6 +12,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.cluster.UserRules;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.admin.SecretCipher;
 import io.ringmq.server.inspect.QueryResults.SettingValue;
@@ -194,6 +195,7 @@ public final class RingDifferences {
         attributes
                 .keySet()
                 .removeIf(name -> name.equals(TopicConfig.LATE_SENDS)
+                        || name.equals(TopicRetention.SKIP)
                         || name.startsWith("paused.")
                         || name.startsWith("migration."));
         return List.of(

@@ -253,6 +253,9 @@ final class StatusReport {
                             ? ""
                             : ", " + archive.pendingBytes() / MIB + " MiB of log to go through"));
         }
+        if (archive.copying()) {
+            lines.add("the packs from before the restore are being checked and copied; keep their old directory");
+        }
         if (archive.problem() != null) {
             lines.add("WARNING: the archive fails: " + archive.problem());
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The store has every pack that a ring needs, in the ring's own directory, and none of those that have expired. */
 public final class PacksMatchIndex implements Check {
-    /** The objects that have been in an index. Others are orphans, which may stay for an hour. */
+    /** The objects that have been in an index. Others are orphans, which may stay for a day. */
     private final Set<String> committed = new HashSet<>();
 
     @Override
