@@ -8,22 +8,28 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.PopProgress;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.ResultSink;
+import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.Frame;
 import io.ringmq.store.commitlog.FrameType;
 import io.ringmq.store.queue.QueueEntry;
+import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.record.RecordFormat;
 import io.ringmq.store.record.RecordReader;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The state and the log of a ring, opened without Raft in order to read its messages. Not thread-safe. */
@@ -108,6 +114,22 @@ final class OfflineRing implements AutoCloseable {
     void endOfRun() {
         parts.fold().endOfRun();
         runBytes = 0;
+    }
+
+    /** Gives up further parts of a topic's archive, as if the log had ended with that change. */
+    void skip(String topic, List<String> labels) {
+        RetainedTopic retained = state().archive().topic(topic);
+        if (retained == null || labels.isEmpty()) {
+            return;
+        }
+        TopicConfig config = Objects.requireNonNull(state().topic(topic));
+        Map<String, String> attributes = new TreeMap<>(config.attributes());
+        attributes.merge(TopicRetention.SKIP, String.join(" ", labels), (known, more) -> known + " " + more);
+        ProposedRecord record = Records.putTopic(config.withAttributes(attributes), false);
+        ByteBuffer body = ByteBuffer.allocate(RecordFormat.sizeOf(record));
+        RecordFormat.write(record, body);
+        parts.fold().apply(state().appliedIndex() + 1, 0, log.endOffset(), body.flip(), ResultSink.NONE);
+        endOfRun();
     }
 
     /** Lets the queues begin in the archive instead of the log, and returns how many messages a topic gains by that. */

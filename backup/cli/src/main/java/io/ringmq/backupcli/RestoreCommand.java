@@ -72,6 +72,13 @@ final class RestoreCommand implements Callable<Integer> {
     private @Nullable String archive;
 
     @Option(
+            names = "--skip",
+            paramLabel = "LABEL",
+            split = ",",
+            description = "lost packs and damaged blocks of that archive to leave out")
+    private List<String> skipped = List.of();
+
+    @Option(
             names = "--drop-log-up-to",
             paramLabel = "ENTRY",
             description = "leave out the messages of one --ring up to this entry, to get past a lost object")
@@ -116,13 +123,15 @@ final class RestoreCommand implements Callable<Integer> {
                 ? null
                 : SourceOptions.openArchive(session, archive, config).orElse(null)) {
             ObjectStore packs = leavesOut || separate != null ? separate : store.objects();
-            new TopicRestore(session, store, packs, from, to, directory).run(points, at == null, dryRun);
+            new TopicRestore(session, store, new TopicRestore.Archive(packs, skipped), from, to, directory)
+                    .run(points, at == null, dryRun);
         }
     }
 
     private void checkOptions() {
-        if ((topic == null) != (newTopic == null) || (topic == null && (workDir != null || archive != null))) {
-            throw CliException.usage("--topic and --as go together, and --work-dir and --archive need both");
+        if ((topic == null) != (newTopic == null)
+                || (topic == null && (workDir != null || archive != null || !skipped.isEmpty()))) {
+            throw CliException.usage("--topic and --as go together, and --work-dir, --archive and --skip need both");
         }
         if (dropUpTo != null && source.rings().size() != 1) {
             throw CliException.usage("--drop-log-up-to needs one --ring; restore the other rings separately");

@@ -43,11 +43,12 @@ import java.util.concurrent.atomic.LongAdder;
 final class TopicCopy {
     private static final String RESTORING = "restoring.from";
 
-    /** The attributes that do not apply to the copy: those of a move between rings, and those that would change its retention. */
+    /** The attributes that are not copied as they are: those of a move between rings, and those of a retention. */
     private static final Set<String> NOT_COPIED = Set.of(
             TopicBodies.TopicConfig.LATE_SENDS,
             TopicBodies.TopicConfig.PAUSED_SENDS,
             RESTORING,
+            TopicRetention.ATTRIBUTE,
             TopicRetention.RESERVE_TIME,
             TopicRetention.RETENTION_MS,
             TopicRetention.SKIP);
@@ -115,11 +116,6 @@ final class TopicCopy {
 
     private void create(OfflineRing ring) {
         TopicOptions options = TopicOptions.none().withQueues(queues(ring));
-        RetainedTopic retained = ring.state().archive().topic(topic);
-        // The ring's log may be too short for the copy of an archive.
-        if (retained != null && retained.extent().bytes() > 0 && retained.retentionMs() != TopicRetention.NONE) {
-            options = options.withRetention(Duration.ofMillis(retained.retentionMs()));
-        }
         try (Admin admin = admin(ring.name())) {
             if (!exists(admin)) {
                 TopicOptions marked = options.withAttribute(RESTORING, topic);
@@ -127,6 +123,34 @@ final class TopicCopy {
                         ? admin.topics().createCompacted(newTopic, marked)
                         : admin.topics().create(newTopic, marked);
             }
+            // The ring's log may be too short for the copy of an archive.
+            if (hasArchive(ring)) {
+                copyRetention(admin, ring);
+            }
+        }
+    }
+
+    private boolean hasArchive(OfflineRing ring) {
+        RetainedTopic retained = ring.state().archive().topic(topic);
+        return retained != null && retained.extent().bytes() > 0;
+    }
+
+    /** Gives the copy the topic's retention, if the ring accepts it. A cluster for a rehearsal may have no store. */
+    private void copyRetention(Admin admin, OfflineRing ring) {
+        RetainedTopic retained = ring.state().archive().topic(topic);
+        if (retained == null || retained.retentionMs() == TopicRetention.NONE) {
+            return;
+        }
+        try {
+            var unused = admin.topics()
+                    .change(newTopic, TopicOptions.none().withRetention(Duration.ofMillis(retained.retentionMs())));
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.REFUSED) {
+                throw e;
+            }
+            session.output()
+                    .note("topic '" + newTopic + "' has the retention of the ring in " + ring.name() + ": "
+                            + e.getMessage());
         }
     }
 
@@ -267,6 +291,9 @@ final class TopicCopy {
             }
         }
         try (Admin admin = admin(ring.name())) {
+            if (!hasArchive(ring)) {
+                copyRetention(admin, ring);
+            }
             var unused = admin.topics().change(newTopic, options);
         }
     }

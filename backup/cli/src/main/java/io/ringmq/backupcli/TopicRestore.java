@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ final class TopicRestore {
 
     private final Session session;
     private final BackupStore store;
-    private final @Nullable ObjectStore archive;
+    private final Archive archive;
     private final String topic;
     private final String newTopic;
     private final Path directory;
@@ -43,14 +44,15 @@ final class TopicRestore {
     /** The index of the entry that deletes the topic, by ring. */
     private final Map<String, Long> deletions = new HashMap<>();
 
-    /** @param archive the store of the archive, or null to leave out the messages that are only there */
-    TopicRestore(
-            Session session,
-            BackupStore store,
-            @Nullable ObjectStore archive,
-            String topic,
-            String newTopic,
-            Path workDir) {
+    /**
+     * The archived messages to copy.
+     *
+     * @param store their store, or null to leave them all out
+     * @param skipped the labels of the packs and blocks to leave out
+     */
+    record Archive(@Nullable ObjectStore store, List<String> skipped) {}
+
+    TopicRestore(Session session, BackupStore store, Archive archive, String topic, String newTopic, Path workDir) {
         this.archive = archive;
         this.session = session;
         this.store = store;
@@ -90,7 +92,8 @@ final class TopicRestore {
                     ? e
                     : new CliException(
                             e.getMessage()
-                                    + "; name its store with --archive URL, or leave the archive out with --archive none",
+                                    + "; name its store with --archive URL, or leave these messages out with --skip LABEL. To leave out the"
+                                    + " whole archive, delete topic '" + newTopic + "' and give --archive none",
                             e);
         } finally {
             rings.forEach(OfflineRing::close);
@@ -182,8 +185,9 @@ final class TopicRestore {
             ring.applyUntilDeletion(deletion, topic);
         }
         ring.endOfRun();
-        long archived = ring.readArchiveFrom(archive == null ? store.objects() : archive, topic);
-        if (archive == null && archived > 0) {
+        ring.skip(topic, archive.skipped());
+        long archived = ring.readArchiveFrom(Objects.requireNonNullElse(archive.store(), store.objects()), topic);
+        if (archive.store() == null && archived > 0) {
             ring.ignoreArchive();
             session.output()
                     .note("leaving out " + TerminalText.count(archived, "message") + " that only the archive of "

@@ -59,6 +59,15 @@ class ArchivedTopicRestoreTest {
                 admin.topics().delete("orders");
                 assertRestored(node, admin);
             }
+            node.close();
+            node.set("backupUrl=none");
+            node.set("archiveUrl=none");
+            node.start();
+            node.awaitRoute("everywhere");
+            TestNode.Run storeless = node.backup(
+                    "restore --from file:backup --archive file:archive --ring ring-0 --topic orders --as plain");
+            assertTrue(storeless.err().contains("has the retention of the ring"), storeless.err());
+            assertEquals(List.of("a0", "a1", "c0", "c1", "d"), texts(node, "plain", "new"));
         }
     }
 
@@ -67,11 +76,13 @@ class ArchivedTopicRestoreTest {
         Polling.until(
                 "the deletion is uploaded",
                 () -> node.backup(restore + "back --dry-run").exitCode() == 0);
-        node.backup(restore + "back --archive file:backup").fails(1, "is missing; name its store with --archive URL");
+        node.backup(restore + "back --archive file:backup").fails(1, "name its store with --archive URL");
 
         Path last = packs().get(2);
         Files.move(last, dir.resolve("away"));
         node.backup(restore + "back").fails(1, "(queue 0 offsets 4 to 5)");
+        node.backup(restore + "holed --skip " + label(last)).ok();
+        assertEquals(List.of("a0", "a1", "d"), texts(node, "holed", "new"));
         Files.move(dir.resolve("away"), last);
         node.backup(restore + "back").ok();
         assertEquals(List.of("a0", "a1", "c0", "c1", "d"), texts(node, "back", "new"));
@@ -126,9 +137,14 @@ class ArchivedTopicRestoreTest {
                     "the log is deleted",
                     () -> Objects.equals(
                             0L, first.topics().describe("orders").size().localBytes()));
-            String label = packs().get(1).toString().replaceAll(".*-|\\.zst", "");
-            first.topics().change("orders", TopicOptions.none().withAttribute(TopicRetention.SKIP, label));
+
+            first.topics()
+                    .change("orders", TopicOptions.none().withAttribute(TopicRetention.SKIP, label(packs().get(1))));
         }
+    }
+
+    private static String label(Path pack) {
+        return pack.toString().replaceAll(".*-|\\.zst", "");
     }
 
     /** Returns the packs of the topic, oldest first, followed by any of its copies. */

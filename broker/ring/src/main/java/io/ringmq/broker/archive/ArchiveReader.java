@@ -61,10 +61,11 @@ public final class ArchiveReader implements BlockSource {
             throw new RefusedException(
                     Refusal.Reason.DAMAGED,
                     DamageReport.cause(
-                            topic,
-                            DamageReport.offsets(block, block),
-                            packs.name(pack),
-                            frame == null ? "is missing" : "is damaged"));
+                                    topic,
+                                    DamageReport.offsets(block, block),
+                                    packs.name(pack),
+                                    frame == null ? "is missing" : "is damaged")
+                            + "; its label is " + (frame == null ? pack.label() : pack.label(block)));
         }
         return unpacked;
     }

@@ -103,7 +103,7 @@ class ColdReadsTest {
         node.objects.flipBit(node.packs().get(0), 100);
         String report = String.valueOf(assertThrows(RefusedException.class, () -> state.read("t", 0, 0, 1))
                 .getMessage());
-        assertTrue(report.contains("queue 0 offsets 0 to ") && report.endsWith("is damaged"), report);
+        assertTrue(report.contains("queue 0 offsets 0 to ") && report.contains("is damaged; its label is "), report);
     }
 
     @Test
