@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /**
  * Prints how fast a group drains a topic from the archive and from the log while producers write at half the ring's
  * limit, and what that does to their latency. {@code -Dringmq.drain.mib} sets the size of each topic, and
- * {@code -Dringmq.drain.runs} the number of drains.
+ * {@code -Dringmq.drain.runs} the number of drains. Each request to the store takes 30 ms longer, or {@code -Dringmq.drain.latencyMs}.
  */
 @LongRun
 @ResourceLock(providers = NeedsProcessors.class)
@@ -38,6 +39,7 @@ class ArchiveDrainIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int MESSAGES = Integer.getInteger("ringmq.drain.mib", 128) << 10;
     private static final int RUNS = Integer.getInteger("ringmq.drain.runs", 3);
+    private static final int STORE_LATENCY_MS = Integer.getInteger("ringmq.drain.latencyMs", 30);
     private static final int IN_FLIGHT = 512;
     private static final int QUEUES = 8;
 
@@ -46,7 +48,9 @@ class ArchiveDrainIT {
 
     private final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
 
-    private record Drain(double perSecond, double p99Ms) {}
+    private final LongAdder failures = new LongAdder();
+
+    private record Drain(double perSecond, double p99Ms, double sendsPerSecond) {}
 
     @Test
     void aDrainFetchesAtMostTwiceItsBytes() throws Exception {
@@ -84,6 +88,7 @@ class ArchiveDrainIT {
             assertEquals(0, admin.topics().describe("cold").size().localBytes());
             long archivedBytes = Objects.requireNonNull(
                     admin.topics().describe("cold").size().archivedBytes());
+            proxy.delayRequests(Duration.ofMillis(STORE_LATENCY_MS));
             System.out.printf("the ring's limit is %.0f messages a second%n", limitPerSecond);
             measure(harness.cluster(), producer, limitPerSecond / 2, proxy, archivedBytes);
         }
@@ -119,15 +124,18 @@ class ArchiveDrainIT {
                 double fetched = (double) (proxy.responseBytes() - before) / archivedBytes;
                 System.out.printf(
                         "%s: messages a second %.0f from the log, %.0f from the archive; p99 of sends %.0f ms alone, %.0f and %.0f ms"
-                                + " beside those; fetched %.2f times the archived bytes%n",
+                                + " beside those, at %.0f and %.0f sends a second; fetched %.2f times the archived bytes%n",
                         run == 0 ? "warm-up" : "run " + run,
                         local.perSecond,
                         cold.perSecond,
                         idleP99Ms,
                         local.p99Ms,
                         cold.p99Ms,
+                        local.sendsPerSecond,
+                        cold.sendsPerSecond,
                         fetched);
-                assertTrue(fetched <= 2, "fetched " + fetched + " times the archived bytes");
+                assertTrue(fetched >= 0.5 && fetched <= 2, "fetched " + fetched + " times the archived bytes");
+                assertEquals(0, failures.sum());
             }
         } finally {
             stopped.set(true);
@@ -142,7 +150,10 @@ class ArchiveDrainIT {
             long due = start + (long) (i * 1e9 / perSecond);
             LockSupport.parkNanos(due - System.nanoTime());
             producer.sendAsync(Message.of("live", bodies.get((int) (i % bodies.size()))))
-                    .whenComplete((receipt, failure) -> latencyNanos.add(System.nanoTime() - due));
+                    .whenComplete((receipt, failure) -> {
+                        latencyNanos.add(System.nanoTime() - due);
+                        failures.add(failure == null ? 0 : 1);
+                    });
         }
     }
 
@@ -163,7 +174,8 @@ class ArchiveDrainIT {
                 read += polled;
             }
             assertEquals(MESSAGES, read);
-            return new Drain(MESSAGES * 1e9 / (System.nanoTime() - start), p99Ms());
+            double seconds = (System.nanoTime() - start) / 1e9;
+            return new Drain(MESSAGES / seconds, p99Ms(), latencyNanos.size() / seconds);
         }
     }
 

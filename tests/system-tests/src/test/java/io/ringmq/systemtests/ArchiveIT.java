@@ -1,20 +1,29 @@
 package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.luben.zstd.ZstdInputStream;
+import io.ringmq.admin.cluster.AdminClient;
+import io.ringmq.admin.cluster.ClusterAdminException;
 import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
+import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.EventLog;
 import io.ringmq.cluster.process.EventProcess;
 import io.ringmq.cluster.stock.StockVersion;
+import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,7 +42,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -53,8 +65,9 @@ class ArchiveIT {
 
     @Test
     void theLongTopicIsReadWholeAndTheShortOneIsGone() throws Exception {
-        try (S3Server server = S3Server.start(S3Server.Kind.GARAGE)) {
-            BackupTool store = new BackupTool(server.port(), "archive");
+        try (S3Server server = S3Server.start(S3Server.Kind.GARAGE);
+                FaultyProxy proxy = new FaultyProxy(server.port())) {
+            BackupTool store = new BackupTool(proxy.port(), "archive");
             try (GrpcCluster grpc = new GrpcCluster("archive", false, spec -> store.archiving(ShortLog.of(spec)))) {
                 LocalCluster cluster = grpc.cluster();
                 CommandShell shell = CommandShell.of(cluster.spec().namesrvAddress());
@@ -62,14 +75,12 @@ class ArchiveIT {
                         .topics()
                         .create("orders", TopicOptions.none().withQueues(4).withRetention(Duration.ofDays(30)));
                 shell.ok("topic create clicks --queues 2 --retention " + SHORT.toSeconds() + "s");
-                writeWhileLeadersDie(grpc);
+                writeWhileLeadersDie(grpc, proxy);
                 ShortLog.lose(cluster);
                 assertEquals(0, grpc.admin().topics().describe("orders").size().localBytes());
 
                 readWhileALeaderDies(grpc);
-                assertEquals(
-                        orders.size(),
-                        shell.ok("consume orders --from first --json").lines().count());
+                assertEveryOffsetIsRead(shell);
                 assertExpiresOnTime(grpc);
                 assertEquals(Set.of("orders"), archivedTopics(store));
                 assertLostPackCanBeSkipped(cluster, shell, store);
@@ -77,21 +88,30 @@ class ArchiveIT {
         }
     }
 
-    /** Kills each leader while a batch of sends is in flight, which fills a segment and so starts a round. */
-    private void writeWhileLeadersDie(GrpcCluster grpc) {
+    /** Each batch of sends fills a segment. The leaders die in turn in the middle of an upload, and of a batch. */
+    private void writeWhileLeadersDie(GrpcCluster grpc, FaultyProxy proxy) {
         try (Producer producer = grpc.producer()
                 .idempotent(true)
                 .compressFrom(Integer.MAX_VALUE)
                 .timeout(TIMEOUT)
                 .build()) {
             for (int kill = 0; kill < KILLS; kill++) {
+                boolean inUpload = kill % 2 == 0;
+                if (inUpload) {
+                    proxy.stallAfter(100 << 10);
+                }
                 List<CompletableFuture<?>> sends = new ArrayList<>();
                 for (int i = 0; i < ORDERS_PER_LEADER; i++) {
                     sends.add(producer.sendAsync(order()));
                     sends.add(producer.sendAsync(Message.of("clicks", bytes(16 << 10))));
                 }
                 sends.get(sends.size() * 9 / 10).join();
-                replaceLeader(grpc.cluster());
+                grpc.cluster().await().until("a stalled upload", TIMEOUT, () -> !inUpload || proxy.affected() > 0);
+                int leader = grpc.cluster().awaitLeader(0);
+                grpc.cluster().kill(leader);
+                proxy.inject(FaultyProxy.Fault.NONE);
+                grpc.cluster().startNode(leader);
+                grpc.cluster().awaitLeaders();
                 sends.forEach(CompletableFuture::join);
             }
         }
@@ -130,7 +150,8 @@ class ArchiveIT {
                 EventProcess unused5 = push(grpc, StockVersion.V5_5_0, v5)) {
             client.call("push", "name", "reader", "group", "grpc", "topic", "orders", "work-ms", 100);
             Await await = grpc.cluster().await();
-            await.until("the first message", TIMEOUT, () -> client.events().has("consumed"));
+            logs.forEach(
+                    (name, log) -> await.until("the first message of " + name, TIMEOUT, () -> log.has("consumed")));
             replaceLeader(grpc.cluster());
             logs.forEach((name, log) -> await.until(
                     name + " to read all orders",
@@ -139,6 +160,20 @@ class ArchiveIT {
         }
         logs.forEach((name, log) -> log.of("consumed")
                 .forEach(event -> assertEquals(orders.get(event.get("id")), event.number("bodyCrc"), name)));
+    }
+
+    private void assertEveryOffsetIsRead(CommandShell shell) throws IOException {
+        Map<Integer, Long> next = new HashMap<>();
+        ObjectMapper json = new ObjectMapper();
+        for (String line :
+                shell.ok("consume orders --from first --json").lines().toList()) {
+            JsonNode message = json.readTree(line);
+            assertEquals(
+                    next.merge(message.get("queue").asInt(), 1L, Long::sum) - 1,
+                    message.get("offset").asLong());
+        }
+        assertEquals(
+                orders.size(), next.values().stream().mapToLong(Long::longValue).sum());
     }
 
     private static EventProcess push(GrpcCluster grpc, StockVersion version, EventLog log) {
@@ -192,10 +227,20 @@ class ArchiveIT {
     private void assertLostPackCanBeSkipped(LocalCluster cluster, CommandShell shell, BackupTool tool)
             throws IOException {
         try (ObjectStore store = tool.open()) {
-            store.delete(packs(store).get(0).name());
+            // An interrupted upload may have left an orphan for the same position.
+            String first = packs(store).get(0).name().replaceFirst("[0-9a-f]{16}\\.zst", "");
+            for (ObjectStore.Entry pack : packs(store)) {
+                if (pack.name().startsWith(first)) {
+                    store.delete(pack.name());
+                }
+            }
         }
-        // A new leader compares the store with its index at once.
-        replaceLeader(cluster);
+        // A new leader compares the store with its index at once. The restarts empty the caches.
+        for (int node = 0; node < ClusterSpec.NODES; node++) {
+            cluster.kill(node);
+        }
+        IntStream.range(0, ClusterSpec.NODES).forEach(cluster::launchNode);
+        cluster.awaitLeaders();
         AdminTool admin = new AdminTool(cluster);
         Pattern report = Pattern.compile("topic orders cannot be read \\((.*?)\\).*--attribute '(.*?)'");
         cluster.await()
@@ -210,7 +255,28 @@ class ArchiveIT {
                 .results()
                 .mapToLong(range -> Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1)
                 .sum();
-        shell.ok("topic change orders --attribute " + found.group(2));
+        Matcher range = Pattern.compile("queue (\\d+) offsets 0 ").matcher(found.group(1));
+        assertTrue(range.find(), found.group(1));
+        try (AdminClient raw = cluster.admin()) {
+            PullMessageHeader pull = new PullMessageHeader(
+                    "reader",
+                    "orders",
+                    Integer.parseInt(range.group(1)),
+                    0,
+                    1,
+                    PullMessageHeader.SUBSCRIPTION,
+                    0,
+                    0,
+                    "*",
+                    0,
+                    "TAG",
+                    null);
+            Exception refused = assertThrows(
+                    ClusterAdminException.class,
+                    () -> raw.sendToLeader("ring-0", Command.request(RequestCode.PULL_MESSAGE, pull)));
+            assertTrue(String.valueOf(refused.getMessage()).contains("is missing"), refused::toString);
+        }
+        shell.ok("topic change orders --ring ring-0 --attribute " + found.group(2));
         assertEquals(
                 orders.size() - lost,
                 shell.ok("consume orders --from first --json").lines().count());

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ final class FaultyProxy implements AutoCloseable {
     private final AtomicLong bytesUntilStall = new AtomicLong();
     private final AtomicLong responseBytes = new AtomicLong();
     private volatile Fault fault = Fault.NONE;
+    private volatile long delayNanos;
 
     enum Fault {
         NONE,
@@ -68,6 +70,11 @@ final class FaultyProxy implements AutoCloseable {
     void stallAfter(long bytes) {
         bytesUntilStall.set(bytes);
         fault = Fault.STALLED;
+    }
+
+    /** Delays every GET, as the time to the first byte does in a distant store. */
+    void delayRequests(Duration delay) {
+        delayNanos = delay.toNanos();
     }
 
     /** Returns how often the current fault has hit a connection. */
@@ -132,6 +139,9 @@ final class FaultyProxy implements AutoCloseable {
                 while (!from.isClosed()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SLOW_CHUNK_MS));
                 }
+            }
+            if (delayNanos > 0 && new String(chunk, 0, read, StandardCharsets.US_ASCII).startsWith("GET /")) {
+                LockSupport.parkNanos(delayNanos);
             }
             to.getOutputStream().write(chunk, 0, read);
             forwarded.addAndGet(read);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.ArchiveCommand;
+import io.ringmq.broker.state.ArchiveIndex;
 import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.Entry;
 import io.ringmq.broker.state.FeatureLevel;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Applies a year of rounds for 10,000 queues to a state on RocksDB, and compares the heap and the load time of that
+ * Applies a year of rounds for 10,000 queues to a state on RocksDB, and 30 more, in each of which the oldest expires. It compares the heap and the load time of that
  * state with those of one without an archive. Each step runs in a JVM of its own with a heap of 256 MiB.
  * {@code -Dringmq.archive.rounds=8760} makes the rounds hourly instead of daily.
  */
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveYearTest {
     private static final int TOPICS = 100;
     private static final int QUEUES = 100;
-    private static final int MESSAGES_PER_BLOCK = 100;
+    private static final int EXPIRED_ROUNDS = 30;
     private static final long YEAR_MS = TimeUnit.DAYS.toMillis(365);
     private static final long START_MS = 1_700_000_000_000L;
 
@@ -63,13 +64,13 @@ class ArchiveYearTest {
                 "without and with %d rounds: heap %d and %d KiB, load %d and %d ms of processor time, state %d and %d MiB%n",
                 rounds, without[0] >> 10, with[0] >> 10, without[1], with[1], without[2] >> 20, with[2] >> 20);
         assertTrue(with[0] - without[0] <= (long) TOPICS * QUEUES * 64, "only the queues may take heap");
-        assertTrue(with[1] <= without[1] + 1_000, "loading must not read the blocks");
+        assertTrue(with[1] <= without[1] + 500, "loading must not read the blocks");
     }
 
     /** Returns the heap in bytes, the median load time in milliseconds, and the size on disk. */
     private long[] measure(int rounds) throws IOException, InterruptedException {
         Path state = directory.resolve("state-" + rounds);
-        String unused = run("write", state, rounds);
+        System.out.println(run("write", state, rounds));
         List<long[]> loads = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             loads.add(Arrays.stream(run("load", state, rounds).split(" "))
@@ -114,6 +115,8 @@ class ArchiveYearTest {
             long loadMs = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - startNanos);
             if (args[0].equals("write")) {
                 write(state, rounds);
+                System.out.println(rounds + " rounds took "
+                        + TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime()) + " ms to apply");
                 return;
             }
             ManagementFactory.getMemoryMXBean().gc();
@@ -143,20 +146,45 @@ class ArchiveYearTest {
             List<ProposedRecord> records = new ArrayList<>();
             records.add(Records.putTopic(
                     rounds == 0 ? config : config.withAttributes(Map.of("ringmq.retention", "365d")), false));
-            for (int queueId = 0; queueId < QUEUES; queueId++) {
-                records.add(Records.message(WireMessages.message(config.name(), queueId, START_MS, "")));
+            // A queue cannot expire beyond its end.
+            for (int i = 0; i < QUEUES * EXPIRED_ROUNDS; i++) {
+                records.add(Records.message(WireMessages.message(config.name(), i % QUEUES, START_MS, "")));
             }
             apply(state, records);
         }
         Random random = new Random(1);
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds + EXPIRED_ROUNDS; round++) {
             for (RetainedTopic topic : state.shared().archive().topics()) {
                 apply(
                         state,
                         List.of(pack(topic, round, YEAR_MS / rounds, random).toRecord()));
+                if (round >= rounds) {
+                    expire(state, topic, round - rounds + 1);
+                }
+            }
+            if (round >= rounds) {
+                state.fold().flush();
             }
         }
         state.fold().flush();
+    }
+
+    /** Expires the blocks before an offset, with the lookups that the leader needs for that. */
+    private static void expire(RingParts state, RetainedTopic topic, long offset) {
+        ArchiveIndex index = state.shared().archive().index();
+        long position = Long.MAX_VALUE;
+        List<ArchiveCommand.QueueStart> starts = new ArrayList<>();
+        for (int queueId = 0; queueId < QUEUES; queueId++) {
+            position = Math.min(
+                    position,
+                    Objects.requireNonNull(index.blockFrom(topic.id(), queueId, offset))
+                            .position());
+            starts.add(new ArchiveCommand.QueueStart(queueId, offset));
+        }
+        Pack first = Objects.requireNonNull(index.packAt(topic.id(), position));
+        apply(
+                state,
+                List.of(new ArchiveCommand.Expire(topic.name(), topic.revision(), first.start(), starts).toRecord()));
     }
 
     private static ArchiveCommand pack(RetainedTopic topic, long round, long roundMs, Random random) {
@@ -169,8 +197,8 @@ class ArchiveYearTest {
             long physicalOffset = (round << 30) + random.nextInt(1 << 20);
             blocks.add(new Block(
                     queueId,
-                    round * MESSAGES_PER_BLOCK,
-                    (round + 1) * MESSAGES_PER_BLOCK,
+                    round,
+                    round + 1,
                     start.position() + bytes,
                     size,
                     2 * size,
