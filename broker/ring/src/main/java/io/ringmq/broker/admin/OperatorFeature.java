@@ -10,7 +10,6 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
-import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.verify.GetDigestHandler;
 import io.ringmq.broker.verify.StartVerifyHandler;
 import io.ringmq.broker.verify.Verification;
@@ -46,7 +45,6 @@ public final class OperatorFeature implements Feature {
 
     private final RingIdentity identity;
     private final RaftGroup group;
-    private final RingView view;
     private final Proposals proposals;
     private final Verification verification;
     private final RingLeader leader;
@@ -54,6 +52,7 @@ public final class OperatorFeature implements Feature {
     private final @Nullable AdminAccess access;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final RingServices ring;
 
     /**
      * Creates the feature.
@@ -67,11 +66,11 @@ public final class OperatorFeature implements Feature {
             @Nullable AdminAccess access,
             BackupFeature backup,
             ArchiveFeature archive) {
+        this.ring = ring;
         this.archive = archive;
         this.backup = backup;
         identity = ring.identity();
         group = ring.group();
-        view = ring.view();
         proposals = ring.proposals();
         this.verification = verification;
         this.leader = leader;
@@ -106,12 +105,7 @@ public final class OperatorFeature implements Feature {
                                 runtime.random().nextLong()));
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
-                new ReplicaStatusHandler(
-                        identity,
-                        group,
-                        admin.node(),
-                        runtime.clock(),
-                        new ReplicaStatusHandler.Sources(backup, archive, view)),
+                new ReplicaStatusHandler(ring, admin.node(), backup, archive),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

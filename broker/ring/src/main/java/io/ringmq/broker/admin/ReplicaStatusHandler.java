@@ -4,6 +4,7 @@ import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.scrub.Scrubber;
+import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.raft.GroupMembership.MembershipView.Progress;
@@ -36,17 +37,18 @@ public final class ReplicaStatusHandler implements RequestHandler {
     private final RaftGroup group;
     private final AdminNode node;
     private final Clock clock;
-    private final Sources sources;
+    private final RingView view;
+    private final BackupFeature backup;
+    private final ArchiveFeature archive;
 
-    /** The parts of the ring that add to the status of its Raft group. */
-    record Sources(BackupFeature backup, ArchiveFeature archive, RingView view) {}
-
-    ReplicaStatusHandler(RingIdentity identity, RaftGroup group, AdminNode node, Clock clock, Sources sources) {
-        this.identity = identity;
-        this.group = group;
+    ReplicaStatusHandler(RingServices ring, AdminNode node, BackupFeature backup, ArchiveFeature archive) {
+        identity = ring.identity();
+        group = ring.group();
+        clock = ring.runtime().clock();
+        view = ring.view();
         this.node = node;
-        this.clock = clock;
-        this.sources = sources;
+        this.backup = backup;
+        this.archive = archive;
     }
 
     @Override
@@ -73,14 +75,14 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         Release.VERSION,
                         FeatureLevel.LEVEL_1,
                         FeatureLevel.LATEST,
-                        sources.view.featureLevel(),
+                        view.featureLevel(),
                         group.membership().introductions().differences(),
                         group.membership().introductions().conflicts()),
-                sources.backup.status(),
-                sources.archive.status());
+                backup.status(),
+                archive.status());
         Command response = request.reply(ResponseCode.SUCCESS, null).withBody(body.encode());
         responder.reply(
-                Retirement.isRetired(group, sources.view)
+                Retirement.isRetired(group, view)
                         ? response.withField(RingStage.KEY, RingStage.RETIRED.toString())
                         : response);
     }
