@@ -92,6 +92,8 @@ class ManagingCommandsIT {
     @Test
     void aTopicGetsARetention() {
         ringmq.fails(1, "topic create cmd-kept --retention 3650d", "archiveUrl");
+        ringmq.fails(2, "topic create cmd-kept --retention 500ms", "from 1s");
+        ringmq.fails(2, "topic create cmd-kept --retention banana", "--retention");
         ringmq.ok("topic create cmd-kept -q 1 --retention 90m");
         producer.send(Message.of("cmd-kept", "one"));
         long sentMs = await.clock().millis();

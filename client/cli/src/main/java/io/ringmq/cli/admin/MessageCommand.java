@@ -113,7 +113,7 @@ public final class MessageCommand implements Callable<Integer> {
                                     + "; to search by the id returned to the producer, name the topic"
                             : "topic " + topic + " has no message with "
                                     + (key == null ? "the id " + id : "the key " + key) + output.scope()
-                                    + "; it may be deleted by retention, or timed and not yet due");
+                                    + "; it may be deleted by retention, only in the archive, or timed and not yet due");
         }
         for (int i = 0; i < messages.size(); i++) {
             if (i > 0 && !output.isJson()) {

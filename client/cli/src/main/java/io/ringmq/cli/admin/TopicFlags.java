@@ -7,6 +7,7 @@ import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.TopicRetention;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -97,7 +98,7 @@ final class TopicFlags {
         if (retention != null) {
             options = retention.equals("default")
                     ? options.withDefaultRetention()
-                    : options.withRetention(TimeParser.duration(retention));
+                    : options.withRetention(period(retention));
         }
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             options = attribute.getValue().isEmpty()
@@ -112,5 +113,17 @@ final class TopicFlags {
                 .filter(type -> type.name().equalsIgnoreCase(name))
                 .findFirst()
                 .orElseThrow(() -> CliException.usage("--type is one of " + TYPES + ", not '" + name + "'"));
+    }
+
+    private static Duration period(String text) {
+        try {
+            Duration period = TimeParser.duration(text);
+            if (period.toSeconds() < 1 || period.compareTo(Duration.ofMillis(TopicRetention.MAX_MS)) > 0) {
+                throw CliException.usage("--retention is from 1s to 36500d, or default");
+            }
+            return period;
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage("--retention: " + e.getMessage());
+        }
     }
 }
