@@ -5,16 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.backup.store.FileObjectStore;
 import io.ringmq.broker.access.SecuredRing;
 import io.ringmq.broker.access.UserTable;
+import io.ringmq.broker.archive.ArchiveReader;
 import io.ringmq.broker.compaction.RowView;
 import io.ringmq.broker.compaction.StoredRow;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
+import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.ResultSink;
+import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.raft.snapshot.Manifest;
@@ -49,6 +54,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -139,6 +145,45 @@ class StoredFormatTest {
             assertEquals(incarnation, shared.progressEpoch("counting", "prices"));
             assertEquals(6, shared.pendingReset("counting", "prices", 0));
             assertTrue(state.waitingRows().bytes().getAsLong() > 0);
+        });
+    }
+
+    /**
+     * The same data with retentions, and with the archive beside it. The first two messages of {@code orders} are only in
+     * a pack, and those of {@code clicks} have expired. The state on disk lacks a second pack of {@code orders}, the
+     * second expiry, and the life of a topic whose pack was released.
+     */
+    @Test
+    void readsTheDataOfFormat6() throws IOException {
+        read("data-format-6.zip", (state, stored) -> {
+            SharedState shared = state.shared();
+            shared.queues()
+                    .setBlockSource(new ArchiveReader(new FileObjectStore(dir.resolve("archive")), "ring-0", shared));
+            assertEquals(2, shared.firstInLog("orders", 0));
+            assertEquals(
+                    List.of("first", "second", "last"),
+                    LongStream.range(0, 3)
+                            .mapToObj(offset ->
+                                    MessageLayout.read(Objects.requireNonNull(stored.inQueue("orders", 0, offset))))
+                            .map(message -> StandardCharsets.UTF_8
+                                    .decode(message.body())
+                                    .toString())
+                            .toList());
+
+            ArchiveState archive = shared.archive();
+            RetainedTopic orders = Objects.requireNonNull(archive.topic("orders"));
+            assertEquals(
+                    List.of("clicks", "orders"),
+                    archive.topics().stream().map(RetainedTopic::name).toList());
+            assertEquals(Duration.ofDays(36_500).toMillis(), orders.retentionMs());
+            assertEquals(3, orders.archivedEnd(0));
+            assertEquals(2, Objects.requireNonNull(archive.topic("clicks")).start(0));
+            assertEquals(
+                    List.of(orders.id(), orders.id()),
+                    archive.index().packsAfter(null, 10).stream()
+                            .map(Pack::topicId)
+                            .toList());
+            assertEquals(6 * SEGMENT_BYTES, archive.holdOffset());
         });
     }
 

@@ -28,6 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -43,6 +45,7 @@ class StoredFormatFixtureIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TOPIC = "kept";
     private static final String GROUP = "readers";
+    private static final String ARCHIVE = "archive";
     private static final int QUEUES = 4;
     private static final int MESSAGES = 120;
 
@@ -51,9 +54,13 @@ class StoredFormatFixtureIT {
         try (ClusterHarness harness = ClusterHarness.start(
                 "fixture",
                 spec -> ShortLog.of(spec)
+                        .withBrokerKey(
+                                "archiveUrl",
+                                "file:" + spec.dir().resolve(ARCHIVE).toAbsolutePath())
                         .withBrokerKey("stateFlushIntervalMs", "3600000")
                         .withBrokerKey("accessControl", "permissive"))) {
             LocalCluster cluster = harness.cluster();
+            writeTopicsWithRetentions(cluster);
             writeRowsThatOutlastTheLog(cluster);
             cluster.createTopic(TOPIC, QUEUES);
             StockClient stock = harness.stock(StockVersion.V5_5_0);
@@ -67,12 +74,16 @@ class StoredFormatFixtureIT {
             writeRecordsOfTables(cluster);
             writeRecordsOfHistories(cluster);
             restore(cluster);
+            writeRecordsOfTheArchive(cluster);
             // Do not flush, so that opening the data applies the records after the last snapshot.
             cluster.kill(0);
             Path data = dataDir(cluster, 0);
             // These were created only for this cluster, and prove that its sealed secrets can still be opened.
             Files.copy(cluster.spec().adminKeyFile(), data.resolve("admin.key"));
             Files.copy(new ClusterSecurity(cluster.spec()).userFile(), data.resolve("application.yml"));
+            cluster.kill(1);
+            cluster.kill(2);
+            Files.move(cluster.spec().dir().resolve(ARCHIVE), data.resolve(ARCHIVE));
             zip(data, Path.of(System.getProperty("ringmq.fixture")));
         }
     }
@@ -150,6 +161,54 @@ class StoredFormatFixtureIT {
             producer.send(Message.of("again", "4").withKeys("delayed").withDelayLevel(18));
         }
         new AdminTool(cluster).untilDone("verify");
+    }
+
+    private static Producer producer(LocalCluster cluster) {
+        return Producer.builder()
+                .nameservers(cluster.spec().namesrvAddress())
+                .timeout(TIMEOUT)
+                .compressFrom(Integer.MAX_VALUE)
+                .build();
+    }
+
+    private static void writeTopicsWithRetentions(LocalCluster cluster) {
+        cluster.createTopic("orders", 1, "+ringmq.retention=36500d");
+        cluster.createTopic("clicks", 1, "+ringmq.retention=1s");
+        try (Producer producer = producer(cluster)) {
+            producer.send(Message.of("orders", "first"));
+            producer.send(Message.of("orders", "second"));
+            producer.send(Message.of("clicks", "first"));
+        }
+    }
+
+    private static void writeRecordsOfTheArchive(LocalCluster cluster) {
+        cluster.createTopic("gone", 1, "+ringmq.retention=36500d");
+        try (Admin admin = Admin.builder()
+                        .nameservers(cluster.spec().namesrvAddress())
+                        .timeout(TIMEOUT)
+                        .build();
+                Producer producer = producer(cluster)) {
+            admin.settings().change(Map.of("maxLogBytes", "unlimited"));
+            List.of("orders", "clicks", "gone").forEach(topic -> producer.send(Message.of(topic, "last")));
+            IntStream.range(0, 8).forEach(any -> producer.send(Message.of("filler", new byte[1 << 20])));
+            // The first pack is in the directories of both incarnations.
+            cluster.await().until("the packs", TIMEOUT, () -> countPacks(cluster) == 4);
+            admin.topics().delete("gone");
+            cluster.await().until("the release of a pack", TIMEOUT, () -> countPacks(cluster) == 3);
+        }
+        new AdminTool(cluster).untilDone("verify");
+    }
+
+    private static long countPacks(LocalCluster cluster) {
+        return Stream.of(Objects.requireNonNull(cluster.spec()
+                        .dir()
+                        .resolve(ARCHIVE)
+                        .resolve("ring-0/archive")
+                        .toFile()
+                        .listFiles()))
+                .flatMap(incarnation -> Stream.of(Objects.requireNonNull(incarnation.list())))
+                .filter(name -> name.endsWith(".zst"))
+                .count();
     }
 
     private static void restore(LocalCluster cluster) throws IOException {
