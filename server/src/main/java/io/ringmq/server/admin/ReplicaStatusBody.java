@@ -163,6 +163,7 @@ public record ReplicaStatusBody(
      * @param damage the lost packs and damaged blocks that this node has found, each with its remedy
      * @param ignoredTopics the topics with an attribute about retention that has no effect; null on a follower and if
      *     there are none
+     * @param skippingTopics the topics of which an operator has given up parts; null on a follower and if there are none
      * @param copying whether this leader may still need packs of the ring from which this one was restored
      */
     public record ArchiveView(
@@ -171,6 +172,7 @@ public record ReplicaStatusBody(
             @Nullable String problem,
             List<String> damage,
             @Nullable String ignoredTopics,
+            @Nullable String skippingTopics,
             boolean copying) {
         public ArchiveView {
             damage = List.copyOf(damage);

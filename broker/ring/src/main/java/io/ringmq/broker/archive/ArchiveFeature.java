@@ -167,6 +167,11 @@ public final class ArchiveFeature implements Feature {
                 problem(),
                 damage.findings(),
                 ring.group().isLeader() ? ignoredTopics() : null,
+                ring.group().isLeader()
+                        ? names(state.topics().stream()
+                                .filter(topic -> !topic.skipped().isEmpty())
+                                .map(RetainedTopic::name))
+                        : null,
                 ring.group().isLeader() && state.blocks() > 0 && packs.mayInherit());
     }
 

@@ -7,7 +7,6 @@ import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.RingHistory;
-import io.ringmq.remoting.transport.ThrottledLog;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.record.ProposedRecord;
 import java.io.IOException;
@@ -30,7 +29,7 @@ final class Archiver implements DeadlineScheduler.Source {
 
     private final RingServices ring;
     private final List<Slot> slots;
-    private final ThrottledLog warnings;
+
     private volatile long term;
     private int turn;
     private long earliestMs;
@@ -55,7 +54,6 @@ final class Archiver implements DeadlineScheduler.Source {
     Archiver(RingServices ring, List<LongFunction<Duty>> duties) {
         this.ring = ring;
         slots = duties.stream().map(Slot::new).toList();
-        warnings = new ThrottledLog(LOG, ring.runtime().uptimeMs());
     }
 
     /** Returns why a duty fails, or null if none does or this node is not the leader. Thread-safe. */
@@ -160,7 +158,12 @@ final class Archiver implements DeadlineScheduler.Source {
             return new DeadlineScheduler.Round(
                     List.of(record), results -> slot.awaitsRecord = !(results.get(0) instanceof ApplyResult.Applied));
         } catch (IOException | RefusedException e) {
-            warnings.warn("ring " + ring.group().name() + ": archiving fails and is retried: " + e.getMessage());
+            if (slot.problem == null) {
+                LOG.warn(
+                        "ring {}: archiving fails and is retried: {}",
+                        ring.group().name(),
+                        e.getMessage());
+            }
             slot.problem = String.valueOf(e.getMessage());
         } catch (OffsetRemovedException e) {
             LOG.debug("retention has just deleted messages that were to be archived", e);

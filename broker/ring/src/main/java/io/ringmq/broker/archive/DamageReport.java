@@ -61,9 +61,13 @@ final class DamageReport {
     /** Records that a block could not be read because its pack is missing, and returns the text for its reader. */
     String missing(RetainedTopic topic, Pack pack, Block block) {
         reportPack(topic, pack, "is missing");
+        Finding ofPack = recorded(pack.label());
         return describe(
                 pack.label(),
-                new Finding(topic, pack, cause(topic, offsets(block, block), packs.name(pack), "is missing")));
+                ofPack != null
+                        ? ofPack
+                        : new Finding(
+                                topic, pack, cause(topic, offsets(block, block), packs.name(pack), "is missing")));
     }
 
     /** Records a block with a wrong checksum, and returns the text for its reader. */
@@ -91,6 +95,10 @@ final class DamageReport {
         return findings.entrySet().stream()
                 .map(each -> describe(each.getKey(), each.getValue()))
                 .toList();
+    }
+
+    private synchronized @Nullable Finding recorded(String label) {
+        return findings.get(label);
     }
 
     private synchronized boolean isWanted(String label) {

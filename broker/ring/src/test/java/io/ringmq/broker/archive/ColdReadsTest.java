@@ -381,9 +381,12 @@ class ColdReadsTest {
                 report.contains("topic t cannot be read (queue 0 offsets 0 to ")
                         && report.contains(name + " is missing"),
                 report);
-        node.pull("t", 0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertEquals(
+                report,
+                node.pull("t", 0).response(ResponseCode.SERVICE_NOT_AVAILABLE).remark());
 
         node.put("t", remedy(report));
+        assertEquals("t", node.status().skippingTopics());
         long next = node.pullAll("t", 0, "*").get(0);
         assertTrue(report.contains("offsets 0 to " + (next - 1) + ")"), report);
 

@@ -155,7 +155,7 @@ class TopicRetentionTest {
         assertEquals(0, node.ring.group().log().startOffset());
         assertEquals(
                 new ReplicaStatusBody.ArchiveView(
-                        0, 2 * TestRing.SEGMENT_BYTES, "connection refused", List.of(), null, false),
+                        0, 2 * TestRing.SEGMENT_BYTES, "connection refused", List.of(), null, null, false),
                 node.status());
 
         node.mendStore();
@@ -293,7 +293,7 @@ class TopicRetentionTest {
         node.pass(0);
         node.pass(ArchivingRing.KEEP_EXPIRED_MS);
         assertEquals(List.of(), node.packs());
-        assertEquals(new ReplicaStatusBody.ArchiveView(0, 0, null, List.of(), null, false), node.status());
+        assertEquals(new ReplicaStatusBody.ArchiveView(0, 0, null, List.of(), null, null, false), node.status());
     }
 
     @Test

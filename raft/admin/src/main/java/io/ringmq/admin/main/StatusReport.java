@@ -260,6 +260,10 @@ final class StatusReport {
             lines.add("WARNING: the archive fails: " + archive.problem());
         }
         archive.damage().forEach(finding -> lines.add("WARNING: " + finding));
+        if (archive.skippingTopics() != null) {
+            lines.add("readers skip lost messages of " + archive.skippingTopics()
+                    + ", as the attribute archive.skip says; their sizes still count them");
+        }
         if (archive.ignoredTopics() != null) {
             lines.add(
                     "the retention attributes of " + archive.ignoredTopics()
