@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.header.BrokerHeaders.GetDigestHeader;
 import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -17,6 +20,7 @@ import io.ringmq.store.state.Family;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +66,7 @@ class VerificationTest {
         assertTrue(first.ended(), first.toString());
         assertEquals(replica.ring().group().log().lastIndex(), first.index());
         List<String> names = new ArrayList<>();
-        for (Family family : EnumSet.complementOf(EnumSet.of(Family.KEY_INDEX))) {
+        for (Family family : EnumSet.complementOf(EnumSet.of(Family.KEY_INDEX, Family.ARCHIVE))) {
             names.add("state " + family);
         }
         names.add(LOG);
@@ -70,6 +74,13 @@ class VerificationTest {
         assertEquals(20, part(first, INDEX).size(), "messages in entries of their own");
         assertEquals(first.logBytes(), part(first, LOG).size());
         assertEquals(first, digest(identicalReplica, 1, 0));
+    }
+
+    @Test
+    void theArchiveIsComparedOnceATopicHasARetention() {
+        replica.propose(Records.putTopic(
+                TopicConfig.of("kept", 1).withAttributes(Map.of(TopicRetention.ATTRIBUTE, "1h")), false));
+        assertTrue(part(digest(replica, 1, 0), "state ARCHIVE").size() > 0);
     }
 
     @Test
