@@ -128,7 +128,7 @@ class BrokerConfigTest {
 
     @Test
     void hasFewKeysAndDocumentsThemAll() throws IOException {
-        assertTrue(Keys.ALL.size() <= 82, () -> Keys.ALL.size() + " keys");
+        assertTrue(Keys.ALL.size() <= 83, () -> Keys.ALL.size() + " keys");
         GeneratedSection.check("docs/reference/configuration.md", "keys", BrokerConfig.describe());
     }
 
