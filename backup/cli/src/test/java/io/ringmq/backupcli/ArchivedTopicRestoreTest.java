@@ -24,9 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A topic has three packs, of which an operator has given up the second, and its backup has only the log after them. */
+/** An archive in a directory, on a node with its real threads and files. */
 @Timeout(300)
-@EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
 class ArchivedTopicRestoreTest {
     private static final TopicOptions ORDERS = TopicOptions.none().withQueues(1).withRetention(Duration.ofDays(30));
 
@@ -34,6 +33,38 @@ class ArchivedTopicRestoreTest {
     Path dir;
 
     @Test
+    void aFullSegmentIsArchivedInTheStoreOfTheBackup() throws IOException {
+        try (TestNode node = new TestNode(dir, "node")) {
+            node.set("segmentBytes=8MiB");
+            node.set("backupUrl=file:" + dir.resolve("archive"));
+            node.start();
+            try (Admin admin = node.admin();
+                    Admin first = firstRing(node);
+                    Producer producer = producer(node)) {
+                first.topics().create("orders", ORDERS);
+                IntStream.range(0, 9).forEach(any -> producer.send(Message.of("orders", new byte[1 << 20])));
+                Polling.until(
+                        "a pack",
+                        () -> !Objects.equals(
+                                0L, admin.topics().describe("orders").size().archivedBytes()));
+                assertEquals(
+                        Files.size(packs().get(0)),
+                        admin.topics().describe("orders").size().archivedBytes());
+            }
+        }
+    }
+
+    private static Admin firstRing(TestNode node) {
+        return Admin.builder()
+                .nameservers(node.nameserver)
+                .timeout(TestNode.TIMEOUT)
+                .rings(List.of("ring-0"))
+                .build();
+    }
+
+    /** A topic has three packs, of which an operator has given up the second, and its backup has only the log after them. */
+    @Test
+    @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
     void readersAndARestoredCopyHaveTheArchivedMessages() throws IOException {
         try (TestNode node = new TestNode(dir, "node")) {
             for (String setting : List.of(
@@ -112,11 +143,7 @@ class ArchivedTopicRestoreTest {
 
     private void archive(TestNode node) throws IOException {
         try (Admin admin = node.admin();
-                Admin first = Admin.builder()
-                        .nameservers(node.nameserver)
-                        .timeout(TestNode.TIMEOUT)
-                        .rings(List.of("ring-0"))
-                        .build();
+                Admin first = firstRing(node);
                 Producer producer = producer(node)) {
             first.topics().create("orders", ORDERS);
             first.topics().create("filler", TopicOptions.none().withQueues(1));
@@ -149,7 +176,7 @@ class ArchivedTopicRestoreTest {
 
     /** Returns the packs of the topic, oldest first, followed by any of its copies. */
     private List<Path> packs() throws IOException {
-        try (Stream<Path> files = Files.walk(dir.resolve("archive"))) {
+        try (Stream<Path> files = Files.walk(dir.resolve("archive/ring-0/archive"))) {
             return files.filter(file -> file.toString().endsWith(".zst"))
                     .sorted()
                     .toList();
