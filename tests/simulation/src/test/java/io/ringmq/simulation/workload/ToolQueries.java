@@ -1,6 +1,7 @@
 package io.ringmq.simulation.workload;
 
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.remoting.message.MessageIds;
@@ -115,8 +116,10 @@ final class ToolQueries {
         int[] used = view.usedQueues(topic);
         int queue = used.length == 0 ? 0 : used[random.nextInt(used.length)];
         long offset = Math.max(0, view.maxOffset(topic, queue) - (topic.equals(OWN) ? 1 : random.nextInt(20)));
-        QueueEntry entry =
-                view.read(topic, queue, offset, 1).stream().findFirst().orElse(new QueueEntry(0, 0, 0, 0, 0));
+        QueueEntry entry = ((SharedState) view)
+                .queues().readFromLog(topic, queue, offset, 1).stream()
+                        .findFirst()
+                        .orElse(new QueueEntry(0, 0, 0, 0, 0));
         long position = entry.physicalOffset();
 
         Map<String, String> fields = new TreeMap<>();
