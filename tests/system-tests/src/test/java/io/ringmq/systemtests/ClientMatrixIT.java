@@ -177,6 +177,9 @@ class ClientMatrixIT {
                 programs.forEach(EventProcess::close);
             }
         }
+        assumeTrue(
+                network || columns.stream().noneMatch(MatrixColumn::needsNetwork),
+                "skipped: the faults of the network need root and ip");
     }
 
     /** The location of a message. */

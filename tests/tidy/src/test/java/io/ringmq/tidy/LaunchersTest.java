@@ -27,7 +27,7 @@ class LaunchersTest {
             "@Option\\((?:(?!@Option|;\\n).)*?names = \\{?\"(--[a-z-]+)\"(?:(?!@Option|;\\n).)*?\\bPath \\w+",
             Pattern.DOTALL);
 
-    private static String bash(Path directory, String script) throws IOException, InterruptedException {
+    static String bash(Path directory, String script) throws IOException, InterruptedException {
         Process process = new ProcessBuilder("bash", "-euc", script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
