@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Deletes what no restore point within the window needs, and merges the small log objects before the window. An object
  * is before the window only if the clocks of the store and of the nodes agree, so one wrong clock deletes nothing early.
  *
- * <p>The <em>base</em> is the newest restorable snapshot from before the window. Descriptions are deleted before the
+ * <p>The <em>base</em> is the newest snapshot that restores the last point before the window. That point stays, because
+ * it has the state at the start of the window, and the next one may be much later. Descriptions are deleted before the
  * objects that they need, so a sweep can be interrupted at any time.
  */
 final class Sweep {
@@ -40,6 +41,9 @@ final class Sweep {
     /** The end of the object before the small ones, or null. */
     private @Nullable ChainPoint beforeSmall;
 
+    /** The last restore point before the window, or null. */
+    private @Nullable LogObject firstPoint;
+
     Sweep(Destination destination, LogListing listing, long nowMs) {
         this.destination = destination;
         this.store = destination.store();
@@ -52,7 +56,8 @@ final class Sweep {
     /** Sweeps, and returns the complete snapshots that stay. */
     List<SnapshotObject> run(StoredSnapshots snapshots) throws IOException {
         List<ObjectStore.Entry> entries = SnapshotObject.list(store, id);
-        SnapshotObject base = base(snapshots, entries);
+        findFirstPoint();
+        SnapshotObject base = firstPoint == null ? null : base(snapshots, entries, firstPoint.lastIndex());
         String firstKept = base == null ? "" : base.name(id);
         for (ObjectStore.Entry entry : entries) {
             if (entry.name().compareTo(firstKept) < 0) {
@@ -78,13 +83,28 @@ final class Sweep {
         return kept;
     }
 
-    private @Nullable SnapshotObject base(StoredSnapshots snapshots, List<ObjectStore.Entry> entries) {
+    private void findFirstPoint() throws IOException {
+        forEach(id.logDirectory(), entry -> {
+            LogObject object = LogObject.parse(id, entry.name());
+            if (object == null || !object.hasTime()) {
+                return true;
+            }
+            boolean old = entry.modifiedMs() <= windowStartMs;
+            if (old && object.timeMs() <= nodeWindowStartMs) {
+                firstPoint = object;
+            }
+            return old;
+        });
+    }
+
+    private @Nullable SnapshotObject base(StoredSnapshots snapshots, List<ObjectStore.Entry> entries, long maxIndex) {
         Set<String> old = entries.stream()
                 .filter(entry -> entry.modifiedMs() <= windowStartMs)
                 .map(ObjectStore.Entry::name)
                 .collect(Collectors.toSet());
         return snapshots.complete().stream()
                 .filter(snapshot -> old.contains(snapshot.name(id)) && snapshot.timeMs() <= nodeWindowStartMs)
+                .filter(snapshot -> snapshot.index() <= maxIndex)
                 .filter(snapshot -> listing.ranges().stream().anyMatch(range -> range.supports(snapshot)))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
@@ -107,7 +127,7 @@ final class Sweep {
     private void sweepLog(long baseIndex, long logStartOffset) throws IOException {
         forEach(id.logDirectory(), entry -> {
             LogObject object = LogObject.parse(id, entry.name());
-            if (object == null) {
+            if (object == null || object.equals(firstPoint)) {
                 return true;
             }
             if (object.end().endOffset() <= logStartOffset

@@ -145,6 +145,30 @@ class RingBackupTest {
     }
 
     @Test
+    void theLastPointBeforeAPauseStaysEvenIfALaterSnapshotIsOld() throws IOException {
+        ring.run(150, 0);
+        ring.setFaults((call, name, effect) -> {
+            if (call == Call.PUT && name.startsWith(ring.id.logDirectory())) {
+                AWAY.before(call, name, effect);
+            }
+        });
+        ring.write(100);
+        var unused = ring.leader().take();
+        ring.run(5, 0);
+        assertEquals(2, names("snapshots/").size());
+        List<LogObject> before = ring.points().points();
+
+        ring.nowMs += 2 * WINDOW_MS;
+        ring.setFaults(NO_FAULTS);
+        ring.leader().restart();
+        ring.run(40, 0);
+        assertEquals(before.get(before.size() - 1), ring.points().at(ring.nowMs - WINDOW_MS));
+
+        ring.run(2 * WINDOW_SECONDS, 0);
+        assertEquals(1, names("snapshots/").size());
+    }
+
+    @Test
     void aClockThatJumpsAheadExpiresNothing() throws IOException {
         ring.run(100, 100);
         LogObject first = ring.points().points().get(0);
