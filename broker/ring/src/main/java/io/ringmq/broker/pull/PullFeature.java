@@ -80,7 +80,7 @@ public final class PullFeature implements Feature.ArrivalListener {
         pulls = new PullOperation(
                 proposals,
                 new PullChecks(view, ring.topics(), membership.consumers(), filters, new FencedRetries(view, stored)),
-                new PullProgress(proposals, view, commits),
+                new PullProgress(proposals, ring.view(), commits),
                 new QueueScanner(view, stored, limits, traffic),
                 new PullSettings(
                         waiting, limits.maxHoldMs(), forwarder.isBehindOneAddress(), replicas::serves, ring.throttle()),

@@ -185,6 +185,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
 
     void disconnected(ClientEndpoint client) {
         polling.disconnected(client);
+        progress.disconnected(client);
     }
 
     int waiting() {

@@ -1,6 +1,7 @@
 package io.ringmq.broker.pull;
 
 import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
@@ -10,8 +11,8 @@ import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.OffsetCondition;
-import io.ringmq.broker.state.OffsetView;
 import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.message.GroupNames;
 import java.util.List;
@@ -30,7 +31,7 @@ final class PullProgress {
     static final long NONE = -1;
 
     private final Proposals proposals;
-    private final OffsetView offsets;
+    private final SharedState offsets;
     private final OffsetCommits commits;
     private final Map<Target, Redirect> redirects = new ConcurrentHashMap<>();
 
@@ -42,11 +43,13 @@ final class PullProgress {
 
     /**
      * The client that was last notified of a reset. An entry exists from the first pull during the reset until the
-     * first pull after it.
+     * first pull after it, or until the client disconnects.
+     *
+     * @param epoch tells the reset from an earlier one to the same offset, as when a topic is recreated twice
      */
-    private record Redirect(long offset, String endpointId) {}
+    private record Redirect(long offset, long epoch, String endpointId) {}
 
-    PullProgress(Proposals proposals, OffsetView offsets, OffsetCommits commits) {
+    PullProgress(Proposals proposals, SharedState offsets, OffsetCommits commits) {
         this.proposals = proposals;
         this.offsets = offsets;
         this.commits = commits;
@@ -69,9 +72,16 @@ final class PullProgress {
             }
             return NONE;
         }
-        Redirect now = new Redirect(reset.offset(), call.client().id());
+        Redirect now = new Redirect(
+                reset.offset(),
+                offsets.progressEpoch(pull.group(), pull.topic()),
+                call.client().id());
         Redirect before = redirects.put(Target.of(pull), now);
         return reset.offset() == fromOffset || now.equals(before) ? NONE : reset.offset();
+    }
+
+    void disconnected(ClientEndpoint client) {
+        redirects.values().removeIf(redirect -> redirect.endpointId().equals(client.id()));
     }
 
     /** Returns whether the group is {@linkplain RestoredPositions unconfirmed} in the queue of a pull. */
@@ -104,6 +114,8 @@ final class PullProgress {
         proposals.propose(List.of(Records.condition(unchanged)), new Outcome<>() {
             @Override
             public void done(List<ApplyResult> results) {
+                // Below feature level 4, the next reset has the same epoch.
+                redirects.remove(new Target(reset.group(), new TopicQueue(reset.topic(), reset.queueId())));
                 then.run();
             }
 

@@ -143,6 +143,15 @@ class ProgressHandlersTest {
     }
 
     @Test
+    void aSecondResetToTheSameOffsetIsAnnouncedToo() {
+        for (int i = 0; i < 2; i++) {
+            reset(0, 1L, -1, true);
+            assertMovedTo(1, pull(5, ring.connection));
+            assertEquals(ResponseCode.SUCCESS, pull(1, ring.connection).code());
+        }
+    }
+
+    @Test
     void waitingPullIsNotifiedImmediately() {
         PullMessageHeader header = TestRing.waitingPull("t", 5, "*", 20_000);
         Reply waiting = ring.pull(header);

@@ -94,6 +94,24 @@ class RecreatedTopicTest {
         assertNothingIsSkipped("t", OLD_MESSAGES + 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumerIsSentBackAgainIfTheTopicIsRecreatedBeforeItsNextPull(boolean hasPulledFromTheStart) {
+        delete("t");
+        ring.createTopic("t", 1);
+        send("t", OLD_MESSAGES);
+        ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.PULL_OFFSET_MOVED);
+        if (hasPulledFromTheStart) {
+            ring.pull(TestRing.pullHeader("t", 0, "*")).response(ResponseCode.SUCCESS);
+        }
+
+        delete("t");
+        ring.createTopic("t", 1);
+        send("t", OLD_MESSAGES + 3);
+
+        assertNothingIsSkipped("t", OLD_MESSAGES + 3);
+    }
+
     @Test
     void topicRecreatedByAProducerIsReadFromItsFirstMessage() {
         delete("t");
