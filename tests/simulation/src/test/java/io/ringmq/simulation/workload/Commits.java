@@ -19,6 +19,7 @@ import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.fault.TopicMonitor;
 import io.ringmq.simulation.model.CommitModel;
 import io.ringmq.simulation.model.Deletions;
+import io.ringmq.simulation.model.LimitsModel;
 import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
@@ -39,6 +40,7 @@ public final class Commits implements Workload {
     private final QueueModel queues;
     private final TopicMonitor topic;
     private final CommitModel model;
+    private final LimitsModel limits;
     private final ClientTransport client;
     private final RandomGenerator random;
     private long offset;
@@ -61,6 +63,7 @@ public final class Commits implements Workload {
         queues = simulation.model(QueueModel.class);
         topic = TopicMonitor.of(simulation, TOPIC, ring);
         model = simulation.model(Models.class).add(new CommitModel());
+        limits = simulation.model(LimitsModel.class);
         client = simulation.cluster.rawClient("consumer-0");
         simulation.model(Deletions.class).onDeletion(TOPIC, this::deleted);
         simulation.model(Restores.class).onRestore(this::restored);
@@ -176,7 +179,9 @@ public final class Commits implements Workload {
         call(replica, Command.request(RequestCode.QUERY_CONSUMER_OFFSET, header), response -> {
             boolean found = response.code() == ResponseCode.SUCCESS;
             if (found || response.code() == ResponseCode.QUERY_NOT_FOUND) {
-                if (followsCommit && term > 0 && term == termLedBy(replica)) {
+                // A full budget drops the one-way commit of a queue's first offset.
+                boolean mayBeDropped = !found && limits.wasSmall();
+                if (followsCommit && !mayBeDropped && term > 0 && term == termLedBy(replica)) {
                     arrived();
                 }
                 long stored = found ? OffsetResponseHeader.parse(response).offset() : -1;
