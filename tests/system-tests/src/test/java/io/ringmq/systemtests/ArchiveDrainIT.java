@@ -1,5 +1,6 @@
 package io.ringmq.systemtests;
 
+import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,7 +51,7 @@ class ArchiveDrainIT {
 
     private final LongAdder failures = new LongAdder();
 
-    private record Drain(double perSecond, double p99Ms, double sendsPerSecond) {}
+    private record Drain(double perSecond, double p99Ms, double sendsPerSecond, String processors) {}
 
     @Test
     void aDrainFetchesAtMostTwiceItsBytes() throws Exception {
@@ -116,8 +117,10 @@ class ArchiveDrainIT {
             // The first drains warm up the compilers.
             for (int run = 0; run <= RUNS; run++) {
                 latencyNanos.clear();
+                ProcessorTimes times = new ProcessorTimes();
                 cluster.await().pause(Duration.ofSeconds(5));
                 double idleP99Ms = p99Ms();
+                String idle = times.since();
                 Drain local = drain(cluster, "local", run);
                 long before = proxy.responseBytes();
                 Drain cold = drain(cluster, "cold", run);
@@ -134,6 +137,7 @@ class ArchiveDrainIT {
                         local.sendsPerSecond,
                         cold.sendsPerSecond,
                         fetched);
+                System.out.printf("  alone: %s%n  log: %s%n  archive: %s%n", idle, local.processors, cold.processors);
                 assertTrue(fetched >= 0.5 && fetched <= 2, "fetched " + fetched + " times the archived bytes");
                 assertEquals(0, failures.sum());
             }
@@ -166,6 +170,7 @@ class ArchiveDrainIT {
                 .timeout(TIMEOUT)
                 .open()) {
             latencyNanos.clear();
+            ProcessorTimes times = new ProcessorTimes();
             long start = System.nanoTime();
             int read = 0;
             while (read < MESSAGES) {
@@ -175,7 +180,34 @@ class ArchiveDrainIT {
             }
             assertEquals(MESSAGES, read);
             double seconds = (System.nanoTime() - start) / 1e9;
-            return new Drain(MESSAGES / seconds, p99Ms(), latencyNanos.size() / seconds);
+            return new Drain(MESSAGES / seconds, p99Ms(), latencyNanos.size() / seconds, times.since());
+        }
+    }
+
+    /** The processor time of this process, which has the clients and the proxy, and of its children by program. */
+    private static final class ProcessorTimes {
+        private final long startNanos = System.nanoTime();
+        private final Map<String, Long> startMs = read();
+
+        private static Map<String, Long> read() {
+            Map<String, Long> times = new TreeMap<>(Map.of("clients", millis(ProcessHandle.current())));
+            ProcessHandle.current()
+                    .descendants()
+                    .forEach(child -> times.merge(
+                            child.info().command().orElse("").endsWith("garage") ? "store" : "nodes",
+                            millis(child),
+                            Long::sum));
+            return times;
+        }
+
+        private static long millis(ProcessHandle process) {
+            return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
+        }
+
+        String since() {
+            Map<String, Long> times = read();
+            times.replaceAll((name, ms) -> ms - startMs.getOrDefault(name, 0L));
+            return times + " ms of processor time in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms";
         }
     }
 
