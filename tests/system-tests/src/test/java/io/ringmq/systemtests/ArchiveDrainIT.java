@@ -1,6 +1,6 @@
 package io.ringmq.systemtests;
 
-import java.util.TreeMap;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -49,7 +50,7 @@ class ArchiveDrainIT {
 
     private final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
 
-    private final LongAdder failures = new LongAdder();
+    private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     private record Drain(double perSecond, double p99Ms, double sendsPerSecond, String processors) {}
 
@@ -139,7 +140,7 @@ class ArchiveDrainIT {
                         fetched);
                 System.out.printf("  alone: %s%n  log: %s%n  archive: %s%n", idle, local.processors, cold.processors);
                 assertTrue(fetched >= 0.5 && fetched <= 2, "fetched " + fetched + " times the archived bytes");
-                assertEquals(0, failures.sum());
+                assertNull(failure.get());
             }
         } finally {
             stopped.set(true);
@@ -154,9 +155,9 @@ class ArchiveDrainIT {
             long due = start + (long) (i * 1e9 / perSecond);
             LockSupport.parkNanos(due - System.nanoTime());
             producer.sendAsync(Message.of("live", bodies.get((int) (i % bodies.size()))))
-                    .whenComplete((receipt, failure) -> {
+                    .whenComplete((receipt, cause) -> {
                         latencyNanos.add(System.nanoTime() - due);
-                        failures.add(failure == null ? 0 : 1);
+                        failure.compareAndSet(null, cause);
                     });
         }
     }

@@ -127,6 +127,8 @@ final class FaultyProxy implements AutoCloseable {
     }
 
     private void forward(Socket from, Socket to, AtomicLong forwarded) throws IOException {
+        // Otherwise the last chunk of a response can wait 40 ms for an acknowledgement.
+        to.setTcpNoDelay(true);
         byte[] chunk = new byte[CHUNK_BYTES];
         for (int read = from.getInputStream().read(chunk);
                 read >= 0;
@@ -140,7 +142,8 @@ final class FaultyProxy implements AutoCloseable {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SLOW_CHUNK_MS));
                 }
             }
-            if (delayNanos > 0 && new String(chunk, 0, read, StandardCharsets.US_ASCII).startsWith("GET /")) {
+            if (delayNanos > 0
+                    && new String(chunk, 0, Math.min(read, 5), StandardCharsets.US_ASCII).startsWith("GET /")) {
                 LockSupport.parkNanos(delayNanos);
             }
             to.getOutputStream().write(chunk, 0, read);

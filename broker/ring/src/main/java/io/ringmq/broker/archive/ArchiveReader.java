@@ -56,7 +56,7 @@ public final class ArchiveReader implements BlockSource {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        ByteBuffer unpacked = frame == null ? null : PackBuilder.unpack(block, frame);
+        ByteBuffer unpacked = frame == null ? null : PackBuilder.unpack(block, frame, 0);
         if (unpacked == null) {
             throw new RefusedException(
                     Refusal.Reason.DAMAGED,

@@ -4,10 +4,13 @@ import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.RetainedTopic;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +35,17 @@ final class BlockCache {
 
     private final Set<Slot> finished = new LinkedHashSet<>();
     private long bytes;
+    private long finishedBytes;
 
     private record Key(int topicId, long position) {}
 
-    /** The place of one block. A fetch holds its monitor. */
+    /** The place of one block. A fetch holds the monitor of its run, or else its own. */
     static final class Slot {
         final RetainedTopic topic;
         final Block block;
         volatile @Nullable ByteBuffer messages;
         volatile @Nullable Failure failure;
+        volatile @Nullable Run run;
         volatile boolean evicted;
         volatile boolean hasReadAhead;
         private long usedMs;
@@ -49,6 +54,12 @@ final class BlockCache {
             this.topic = topic;
             this.block = block;
         }
+    }
+
+    /** Blocks that follow each other in a pack and await one request. Its slots refer to it until that has ended. */
+    static final class Run {
+        final List<Slot> slots = new ArrayList<>();
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
     }
 
     /** A failed fetch, and its time by the monotonic clock. */
@@ -67,7 +78,7 @@ final class BlockCache {
         Slot slot = slots.get(new Key(topic.id(), block.position()));
         if (slot != null) {
             slot.usedMs = uptimeMs.getAsLong();
-            finished.remove(slot);
+            unfinish(slot);
         }
         return slot;
     }
@@ -82,9 +93,23 @@ final class BlockCache {
         return add(topic, block);
     }
 
-    /** Returns a new slot, or null if the block has one or there is no room beside the blocks in use. */
-    synchronized @Nullable Slot offer(RetainedTopic topic, Block block) {
-        return find(topic, block) == null && makeRoom(block, IN_USE_MS) ? add(topic, block) : null;
+    /** Returns whether at most half of the cache is in use. Readers can then have more than their next blocks. */
+    synchronized boolean hasSpareRoom() {
+        return bytes - finishedBytes <= limitBytes.getAsLong() / 2;
+    }
+
+    /** Returns new slots for the first blocks, up to one that has a slot or finds no room beside the blocks in use. */
+    synchronized Run offer(RetainedTopic topic, List<Block> blocks) {
+        Run run = new Run();
+        for (Block block : blocks) {
+            if (find(topic, block) != null || !(run.slots.isEmpty() || hasSpareRoom()) || !makeRoom(block, IN_USE_MS)) {
+                break;
+            }
+            Slot slot = add(topic, block);
+            slot.run = run;
+            run.slots.add(slot);
+        }
+        return run;
     }
 
     private Slot add(RetainedTopic topic, Block block) {
@@ -118,15 +143,21 @@ final class BlockCache {
 
     private void evict(Slot slot) {
         slots.remove(new Key(slot.topic.id(), slot.block.position()));
-        finished.remove(slot);
+        unfinish(slot);
         slot.evicted = true;
         bytes -= sizeOf(slot.block);
     }
 
     /** Records that the last message of a block has been read. */
     synchronized void finished(Slot slot) {
-        if (!slot.evicted) {
-            finished.add(slot);
+        if (!slot.evicted && finished.add(slot)) {
+            finishedBytes += sizeOf(slot.block);
+        }
+    }
+
+    private void unfinish(Slot slot) {
+        if (finished.remove(slot)) {
+            finishedBytes -= sizeOf(slot.block);
         }
     }
 

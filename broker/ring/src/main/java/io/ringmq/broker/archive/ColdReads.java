@@ -1,5 +1,6 @@
 package io.ringmq.broker.archive;
 
+import io.ringmq.broker.archive.BlockCache.Run;
 import io.ringmq.broker.archive.BlockCache.Slot;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
@@ -43,7 +44,11 @@ final class ColdReads implements BlockSource {
     private static final int MAX_ADVANCE_FETCHES = 32;
 
     private static final int READ_AHEAD_BLOCKS = 8;
-    private static final int READ_AHEAD_BYTES = 2 * PackBuilder.BLOCK_BYTES;
+
+    /** The most that one request fetches, before compression, and how far ahead of a consumer a request starts. */
+    private static final int RUN_BYTES = 4 * PackBuilder.BLOCK_BYTES;
+
+    private static final Refusal EXPIRED = new Refusal(Reason.UNAVAILABLE, "the messages have just expired; try again");
 
     private static final Refusal TOO_SLOW = new Refusal(
             Reason.UNAVAILABLE,
@@ -102,13 +107,14 @@ final class ColdReads implements BlockSource {
 
     @Override
     public List<QueueEntry> read(RetainedTopic topic, Block block, long fromOffset, int maxEntries) {
-        Slot slot = slotOf(topic, block);
+        // Only consumers read several messages at a time, and they continue with the next block.
+        boolean continues = maxEntries > 1 && deadlineMs.get() == null;
+        Slot slot = slotOf(topic, block, continues);
         ByteBuffer messages = slot.messages;
         if (messages == null) {
             throw new RefusedException(Objects.requireNonNull(slot.failure).refusal());
         }
-        // Only consumers read several messages at a time, and they continue with the next block.
-        if (maxEntries > 1 && !slot.hasReadAhead && deadlineMs.get() == null) {
+        if (continues && !slot.hasReadAhead) {
             slot.hasReadAhead = true;
             readAhead(topic, block);
         }
@@ -120,14 +126,18 @@ final class ColdReads implements BlockSource {
     }
 
     /** Returns a slot that has messages or a failure. */
-    private Slot slotOf(RetainedTopic topic, Block block) {
+    private Slot slotOf(RetainedTopic topic, Block block, boolean continues) {
         Slot cached = cache.find(topic, block);
         if (cached != null && isSettled(cached)) {
             return cached;
         }
         Long deadline = deadlineMs.get();
         if (deadline == null) {
-            fetchInAdvance(topic, block);
+            fetchInAdvance(
+                    topic,
+                    continues
+                            ? index.blocks(topic.id(), block.queueId(), block.firstOffset(), READ_AHEAD_BLOCKS)
+                            : List.of(block));
             throw new ColdReadException(new PendingFetch(topic, block));
         }
         return settle(cache.require(topic, block), deadline);
@@ -139,32 +149,60 @@ final class ColdReads implements BlockSource {
     }
 
     private void readAhead(RetainedTopic topic, Block block) {
+        long limitBytes = cache.hasSpareRoom() ? RUN_BYTES : RUN_BYTES / 2;
+        List<Block> next = index.blocks(topic.id(), block.queueId(), block.endOffset(), 2 * READ_AHEAD_BLOCKS);
         long bytes = 0;
-        for (Block next : index.blocks(topic.id(), block.queueId(), block.endOffset(), READ_AHEAD_BLOCKS)) {
-            bytes += next.plainBytes();
-            if (bytes > READ_AHEAD_BYTES) {
+        for (int i = 0; i < Math.min(READ_AHEAD_BLOCKS, next.size()); i++) {
+            bytes += next.get(i).plainBytes();
+            if (bytes > limitBytes) {
                 return;
             }
-            fetchInAdvance(topic, next);
+            fetchInAdvance(topic, next.subList(i, next.size()));
         }
     }
 
-    /** Starts a fetch for which nobody waits yet, if there is room for it. */
-    private void fetchInAdvance(RetainedTopic topic, Block block) {
-        Slot slot = waiting.get() < MAX_ADVANCE_FETCHES ? cache.offer(topic, block) : null;
-        if (slot != null) {
-            boolean unused = submit(deadline -> {
-                if (!slot.evicted) {
-                    settle(slot, deadline);
-                }
-            });
+    /** Starts a fetch for which nobody waits yet, from the first of a queue's blocks on, if there is room for it. */
+    private void fetchInAdvance(RetainedTopic topic, List<Block> blocks) {
+        if (blocks.isEmpty() || waiting.get() >= MAX_ADVANCE_FETCHES || cache.find(topic, blocks.get(0)) != null) {
+            return;
         }
+        Run run = cache.offer(topic, firstRun(topic, blocks));
+        if (run.slots.isEmpty() || !submit(deadline -> settle(run, deadline))) {
+            end(run);
+        }
+    }
+
+    /** Returns the first blocks of a queue, as far as one request can fetch them. */
+    private List<Block> firstRun(RetainedTopic topic, List<Block> blocks) {
+        Pack pack = blocks.size() == 1
+                ? null
+                : index.packAt(topic.id(), blocks.get(0).position());
+        long bytes = blocks.get(0).plainBytes();
+        int count = 1;
+        for (; pack != null && count < blocks.size(); count++) {
+            long position = blocks.get(count).position();
+            bytes += blocks.get(count).plainBytes();
+            if (bytes > RUN_BYTES
+                    || position != end(blocks.get(count - 1))
+                    || position >= pack.position() + pack.sizeBytes()) {
+                break;
+            }
+        }
+        return blocks.subList(0, count);
+    }
+
+    private static long end(Block block) {
+        return block.position() + block.sizeBytes();
+    }
+
+    /** Counts a further waiting task, unless there are too many. */
+    private boolean admit() {
+        return waiting.getAndUpdate(count -> Math.min(count + 1, MAX_WAITING)) < MAX_WAITING;
     }
 
     /** Runs a task with its deadline on a thread of the archive, unless too many are waiting. */
     private boolean submit(LongConsumer task) {
-        if (waiting.incrementAndGet() > MAX_WAITING) {
-            waiting.decrementAndGet();
+        if (!admit()) {
             return false;
         }
         long deadline = uptimeMs.getAsLong() + DEADLINE_MS;
@@ -180,43 +218,70 @@ final class ColdReads implements BlockSource {
 
     /** Fetches a block, or waits for the thread that does. */
     private Slot settle(Slot slot, long deadline) {
+        Run run = slot.run;
+        if (run != null) {
+            settle(run, deadline);
+        }
         synchronized (slot) {
             if (!isSettled(slot)) {
-                Refusal refusal = uptimeMs.getAsLong() > deadline ? TOO_SLOW : fetch(slot);
-                if (refusal != null) {
-                    slot.failure = new BlockCache.Failure(refusal, uptimeMs.getAsLong());
-                    cache.finished(slot);
-                }
+                fetch(List.of(slot), deadline);
             }
         }
         return slot;
     }
 
-    private @Nullable Refusal fetch(Slot slot) {
-        Block block = slot.block;
-        Pack pack = index.packAt(slot.topic.id(), block.position());
-        if (pack == null) {
-            return new Refusal(Reason.UNAVAILABLE, "the messages have just expired; try again");
+    private void settle(Run run, long deadline) {
+        synchronized (run) {
+            try {
+                if (!run.ended.isDone() && !run.slots.stream().allMatch(slot -> slot.evicted)) {
+                    fetch(run.slots, deadline);
+                }
+            } finally {
+                end(run);
+            }
         }
-        byte[] frame;
+    }
+
+    private static void end(Run run) {
+        run.slots.forEach(slot -> slot.run = null);
+        run.ended.complete(null);
+    }
+
+    /** Gives messages or a failure to slots whose blocks follow each other in one pack. */
+    private void fetch(List<Slot> slots, long deadline) {
+        long start = slots.get(0).block.position();
+        Pack pack = index.packAt(slots.get(0).topic.id(), start);
+        if (pack == null || uptimeMs.getAsLong() > deadline) {
+            slots.forEach(slot -> fail(slot, pack == null ? EXPIRED : TOO_SLOW));
+            return;
+        }
+        byte[] frames;
         try {
-            frame = packs.read(pack, block.position() - pack.position(), block.sizeBytes());
+            frames = packs.read(pack, start - pack.position(), (int) (end(slots.get(slots.size() - 1).block) - start));
         } catch (IOException e) {
             warnings.warn("the archive cannot be read: " + e.getMessage());
             lastOutage = new Outage("it cannot be read: " + e.getMessage(), uptimeMs.getAsLong());
-            return STORE_AWAY;
+            slots.forEach(slot -> fail(slot, STORE_AWAY));
+            return;
         }
         lastOutage = null;
-        if (frame == null) {
-            return new Refusal(Reason.DAMAGED, damage.missing(slot.topic, pack, block));
+        fetchedBytes.add(frames == null ? 0 : frames.length);
+        for (Slot slot : slots) {
+            Block block = slot.block;
+            slot.messages = frames == null ? null : PackBuilder.unpack(block, frames, (int) (block.position() - start));
+            if (frames == null) {
+                fail(slot, new Refusal(Reason.DAMAGED, damage.missing(slot.topic, pack, block)));
+            } else if (slot.messages == null) {
+                fail(slot, new Refusal(Reason.DAMAGED, damage.damaged(slot.topic, pack, block)));
+            } else {
+                damage.intact(pack, block);
+            }
         }
-        fetchedBytes.add(frame.length);
-        slot.messages = PackBuilder.unpack(block, frame);
-        if (slot.messages == null) {
-            return new Refusal(Reason.DAMAGED, damage.damaged(slot.topic, pack, block));
-        }
-        damage.intact(pack, block);
-        return null;
+    }
+
+    private void fail(Slot slot, Refusal refusal) {
+        slot.failure = new BlockCache.Failure(refusal, uptimeMs.getAsLong());
+        cache.finished(slot);
     }
 
     private final class PendingFetch implements ColdReadException.Fetch {
@@ -230,6 +295,13 @@ final class ColdReads implements BlockSource {
 
         @Override
         public boolean then(Runnable task) {
+            Slot slot = cache.find(topic, block);
+            Run run = slot == null ? null : slot.run;
+            if (run != null && admit()) {
+                // A reader that waited on a thread would keep that thread from fetching ahead.
+                var unused = run.ended.thenRun(waiting::decrementAndGet).thenRun(task);
+                return true;
+            }
             return submit(deadline -> {
                 try {
                     settle(cache.require(topic, block), deadline);

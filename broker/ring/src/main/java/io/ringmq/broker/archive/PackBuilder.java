@@ -75,18 +75,22 @@ final class PackBuilder implements Content {
                 start.position() + sizeBytes,
                 frame.length,
                 plainBytes,
-                checksum(frame),
+                checksum(frame, 0, frame.length),
                 new Block.Span(first.storeTimestampMs(), last.storeTimestampMs()),
                 new Block.Span(first.physicalOffset(), last.physicalOffset())));
         frames.add(frame);
         sizeBytes += frame.length;
     }
 
-    /** Returns the messages of a block, or null if the bytes are not those that were stored. */
-    static @Nullable ByteBuffer unpack(Block block, byte[] frame) {
-        return frame.length == block.sizeBytes() && checksum(frame) == block.checksum()
-                ? ByteBuffer.wrap(Zstd.decompress(frame, block.plainBytes()))
-                : null;
+    /** Returns the messages of the block at an index, or null if the bytes are not those that were stored. */
+    static @Nullable ByteBuffer unpack(Block block, byte[] frames, int index) {
+        int size = block.sizeBytes();
+        if (frames.length - index < size || checksum(frames, index, size) != block.checksum()) {
+            return null;
+        }
+        byte[] messages = new byte[block.plainBytes()];
+        Zstd.decompressByteArray(messages, 0, messages.length, frames, index, size);
+        return ByteBuffer.wrap(messages);
     }
 
     /** Returns messages of an unpacked block. They are copies, so that a response does not keep the block in memory. */
@@ -111,9 +115,9 @@ final class PackBuilder implements Content {
         return entries;
     }
 
-    private static int checksum(byte[] frame) {
+    private static int checksum(byte[] bytes, int index, int size) {
         CRC32C checksum = new CRC32C();
-        checksum.update(frame);
+        checksum.update(bytes, index, size);
         return (int) checksum.getValue();
     }
 

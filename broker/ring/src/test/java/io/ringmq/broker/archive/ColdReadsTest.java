@@ -89,7 +89,7 @@ class ColdReadsTest {
     void pullsReadTheWholeQueueAndFetchEachBlockOnce() {
         assertEquals(0, node.ring.view().minOffset("t", 0));
         assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
-        assertEquals(blocks().size(), node.fetches);
+        assertEquals(node.packs().size(), node.fetches, "the blocks of a pack take one request");
         assertEquals(node.status().bytes(), node.ring.ring().archive().fetchedBytes());
         assertEquals(range(0, ALL).stream().filter(offset -> offset % 2 == 1).toList(), node.pullAll("t", 0, "odd"));
     }
@@ -116,7 +116,30 @@ class ColdReadsTest {
     void theSmallestCacheStillServesEveryMessage() {
         node.ring.heapBytes = 1;
         assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
-        assertEquals(blocks().size(), node.fetches);
+        assertEquals(node.status().bytes(), node.ring.ring().archive().fetchedBytes());
+    }
+
+    @Test
+    void pullsThatWaitForOneFetchTakeNoThreads() {
+        node.holdsReads = true;
+        List<Reply> pulls = List.of(
+                node.pull("t", 0),
+                node.pull("t", 1),
+                node.pull("t", blocks().get(1).firstOffset()));
+
+        assertEquals(1, node.heldReads.size());
+        node.heldReads.remove().run();
+        pulls.forEach(pull -> pull.response(ResponseCode.SUCCESS));
+    }
+
+    @Test
+    void aPackThatIsCutShortStillServesItsFirstBlocks() throws IOException {
+        String name = node.packs().get(0);
+        Block second = blocks().get(1);
+        node.objects.put(name, Content.of(node.objects.get(name, 0, (int) second.position() + 1)));
+
+        node.pull("t", 0).response(ResponseCode.SUCCESS);
+        ArchivingRing.assertRefused("is damaged", node.pull("t", second.firstOffset()));
     }
 
     @Test
@@ -317,8 +340,8 @@ class ColdReadsTest {
     @Test
     void oneCommandSkipsAllKnownDamageInThisRing() {
         List<Block> damaged = blocks().subList(0, 2);
+        damaged.forEach(block -> node.objects.flipBit(node.packs().get(0), 8 * (block.position() + 20)));
         for (Block block : damaged) {
-            node.objects.flipBit(node.packs().get(0), 8 * (block.position() + 20));
             node.pull("t", block.firstOffset()).response(ResponseCode.SERVICE_NOT_AVAILABLE);
         }
         String report = node.status().damage().get(0);
