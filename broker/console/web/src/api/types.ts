@@ -115,6 +115,7 @@ export type TopicRow = {
   lag: number | null;
   bytes: number | null;
   archivedBytes: number | null;
+  retention: string | null;
 };
 export type GroupRow = {
   name: string;

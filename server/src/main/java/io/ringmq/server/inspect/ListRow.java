@@ -25,10 +25,11 @@ public interface ListRow<R extends ListRow<R>> {
             @Nullable Long groups,
             @Nullable Long lag,
             @Nullable Long bytes,
-            @Nullable Long archivedBytes)
+            @Nullable Long archivedBytes,
+            @Nullable String retention)
             implements ListRow<TopicRow> {
         public TopicRow withBytes(@Nullable Long size) {
-            return new TopicRow(name, queues, messages, inPerSecond, groups, lag, size, archivedBytes);
+            return new TopicRow(name, queues, messages, inPerSecond, groups, lag, size, archivedBytes, retention);
         }
 
         @Override
@@ -51,12 +52,13 @@ public interface ListRow<R extends ListRow<R>> {
                     merge(groups, other.groups, Long::max),
                     merge(lag, other.lag, Long::sum),
                     bytes == null || other.bytes == null ? null : Long.valueOf(bytes + other.bytes),
-                    merge(archivedBytes, other.archivedBytes, Long::sum));
+                    merge(archivedBytes, other.archivedBytes, Long::sum),
+                    merge(retention, other.retention, (one, another) -> one.equals(another) ? one : "mixed"));
         }
 
         @Override
         public TopicRow withoutStatistics() {
-            return new TopicRow(name, null, null, null, null, null, null, null);
+            return new TopicRow(name, null, null, null, null, null, null, null, null);
         }
     }
 

@@ -112,7 +112,7 @@ final class CatalogEndpoints {
         }
         client.requireComplete();
         // The rings estimate the sizes of one page of topics only.
-        return Downloads.csv(name, page.more(), type, page.items().stream(), "bytes", "archivedBytes");
+        return Downloads.csv(name, page.more(), type, page.items().stream(), "bytes", "archivedBytes", "retention");
     }
 
     private static <R extends ListRow<R>> ResultPage<R> list(

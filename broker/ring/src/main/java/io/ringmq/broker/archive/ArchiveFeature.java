@@ -81,7 +81,12 @@ public final class ArchiveFeature implements Feature {
         trimming = target == null
                 ? () -> {}
                 : runtime.timer()
-                        .every("the cache of the archive", BlockCache.KEEP_MS, runtime.executor(), cache::trim);
+                        .every("the cache of the archive", BlockCache.KEEP_MS, runtime.executor(), this::maintain);
+    }
+
+    private void maintain() {
+        cache.trim();
+        state.topics().forEach(state::measureSkipped);
     }
 
     private Archiver makeArchiver() {
@@ -90,7 +95,7 @@ public final class ArchiveFeature implements Feature {
                 ring,
                 List.of(
                         term -> new ArchiveRounds(term, ring, policy, packs, damage, this::packBytes),
-                        term -> new ArchiveSweep(term, state, packs, damage, keepMs)));
+                        term -> new ArchiveSweep(term, state, packs, damage, policy, keepMs)));
     }
 
     private DeadlineScheduler scheduler(String name, DeadlineScheduler.Source source, Executor executor) {
@@ -160,9 +165,7 @@ public final class ArchiveFeature implements Feature {
         CommitLog log = ring.group().log();
         long fullSegmentsEnd = log.endOffset() - log.endOffset() % log.segmentBytes();
         return new ReplicaStatusBody.ArchiveView(
-                state.topics().stream()
-                        .mapToLong(topic -> topic.extent().bytes())
-                        .sum(),
+                state.topics().stream().mapToLong(RetainedTopic::archivedBytes).sum(),
                 Math.max(0, fullSegmentsEnd - Math.max(log.startOffset(), state.holdOffset())),
                 problem(),
                 damage.findings(),

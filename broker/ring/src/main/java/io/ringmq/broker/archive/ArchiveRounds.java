@@ -203,7 +203,8 @@ final class ArchiveRounds implements Duty {
         if (pack.blocks().isEmpty()) {
             return null;
         }
-        Pack uploaded = pack.toPack(topic.id(), ring.runtime().random().nextLong());
+        Pack uploaded =
+                pack.toPack(topic.id(), packs.newId(ring.runtime().random().nextLong()));
         packs.put(uploaded, pack);
         return new ArchiveCommand.AddPack(term, topic.name(), uploaded, pack.blocks()).toRecord();
     }

@@ -8,6 +8,7 @@ import io.ringmq.broker.state.ArchiveCommand.ExpiredPacks;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.store.record.ProposedRecord;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A pack that this ring cannot have uploaded shows that a copy of the ring runs, or ran, with the same incarnation.
- * The other ring may need every object, so nothing is uploaded or deleted while such a pack exists.
+ * The other ring may need every object, so nothing is uploaded or deleted while such a pack exists. The first
+ * packs of a copy look like interrupted uploads, so an orphan of another process stays until its messages have expired.
  */
 final class ArchiveSweep implements Duty {
     /** The longest pause between two passes, unless the archive is large. A release makes a pass due sooner. */
@@ -41,15 +43,13 @@ final class ArchiveSweep implements Duty {
     /** The shortest time for which expired packs stay, so that the reads that have begun can end. */
     private static final long MIN_KEEP_MS = 10_000;
 
-    /** The time for which an upload without a record stays, in case it is the first pack of another copy of the ring. */
-    private static final long ORPHAN_KEEP_MS = TimeUnit.DAYS.toMillis(1);
-
     private static final int PAGE = ObjectStore.MAX_PAGE;
 
     private final long term;
     private final ArchiveState state;
     private final PackStore packs;
     private final DamageReport damage;
+    private final RetentionPolicy policy;
     private final long keepMs;
 
     /** The listed objects that were not in the index. */
@@ -65,6 +65,7 @@ final class ArchiveSweep implements Duty {
         final List<String> ancestors;
         final long startMs;
         final Map<Integer, RetainedTopic> topics = new HashMap<>();
+        final Map<Integer, Boolean> deleted = new HashMap<>();
         String lastName = "";
 
         @Nullable
@@ -78,11 +79,13 @@ final class ArchiveSweep implements Duty {
         }
     }
 
-    ArchiveSweep(long term, ArchiveState state, PackStore packs, DamageReport damage, long keepMs) {
+    ArchiveSweep(
+            long term, ArchiveState state, PackStore packs, DamageReport damage, RetentionPolicy policy, long keepMs) {
         this.term = term;
         this.state = state;
         this.packs = packs;
         this.damage = damage;
+        this.policy = policy;
         this.keepMs = Math.max(MIN_KEEP_MS, keepMs);
     }
 
@@ -165,20 +168,23 @@ final class ArchiveSweep implements Duty {
     }
 
     /**
-     * Returns whether a pack that is not in the index has expired, or is an old upload that was interrupted.
+     * Returns whether a pack that is not in the index has expired, or is an interrupted upload of this process.
      *
      * @throws IOException if it belongs to another copy of the ring. Every upload starts at the end of its topic's archive
      */
     private boolean isDisposable(Pass current, Stored object, long modifiedMs) throws IOException {
+        if (packs.isOwn(object)) {
+            return true;
+        }
         RetainedTopic topic = current.topics.get(object.topicId());
         if (topic == null
-                ? !state.hasIssued(object.topicId())
+                ? !current.deleted.computeIfAbsent(object.topicId(), state::wasDeleted)
                 : object.position() > topic.extent().end().position()) {
             throw packs.foundForeign(object);
         }
         return topic == null
                 || object.position() < topic.extent().start().position()
-                || current.startMs - modifiedMs >= ORPHAN_KEEP_MS;
+                || current.startMs - modifiedMs >= policy.retentionMs(topic) + keepMs;
     }
 
     /** Handles a name that at least one side has, and returns whether a pack was copied. */

@@ -93,9 +93,9 @@ final class BlockCache {
         return add(topic, block);
     }
 
-    /** Returns whether at most half of the cache is in use. Readers can then have more than their next blocks. */
+    /** Returns whether a quarter of the cache is not in use. Readers can then have more than their next blocks. */
     synchronized boolean hasSpareRoom() {
-        return bytes - finishedBytes <= limitBytes.getAsLong() / 2;
+        return bytes - finishedBytes <= limitBytes.getAsLong() / 4 * 3;
     }
 
     /** Returns new slots for the first blocks, up to one that has a slot or finds no room beside the blocks in use. */

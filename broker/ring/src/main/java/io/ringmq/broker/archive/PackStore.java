@@ -7,6 +7,7 @@ import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RingHistory;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The numbers of a name have fixed widths, so names sort as the packs of the index do.
  */
 final class PackStore {
-    private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-8][0-9]{18})-[0-9a-f]{16}\\.zst");
+    private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-8][0-9]{18})-([0-9a-f]{8})[0-9a-f]{8}\\.zst");
 
     private final @Nullable ObjectStore store;
     private final String root;
@@ -33,8 +34,11 @@ final class PackStore {
     private volatile @Nullable Stored foreign;
     private volatile long comparedIncarnation;
 
+    /** The first half of the ids of this process's packs, or 0 before it has any. */
+    private int uploader;
+
     /** An object with the name of a pack. */
-    record Stored(String name, int topicId, long position) {}
+    record Stored(String name, int topicId, long position, int uploader) {}
 
     /** @param store null if this node has none, in which case every request fails */
     PackStore(@Nullable ObjectStore store, String ring, RingHistory history) {
@@ -70,8 +74,23 @@ final class PackStore {
     static @Nullable Stored parse(String name) {
         Matcher parts = NAME.matcher(name.substring(name.lastIndexOf('/') + 1));
         return parts.matches() && Long.parseLong(parts.group(1)) <= Integer.MAX_VALUE
-                ? new Stored(name, Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)))
+                ? new Stored(
+                        name,
+                        Integer.parseInt(parts.group(1)),
+                        Long.parseLong(parts.group(2)),
+                        HexFormat.fromHexDigits(parts.group(3)))
                 : null;
+    }
+
+    /** Returns the id for an upload, given a random number. */
+    synchronized long newId(long random) {
+        uploader = uploader == 0 ? (int) (random >>> Integer.SIZE) : uploader;
+        return ((long) uploader << Integer.SIZE) | Integer.toUnsignedLong((int) random);
+    }
+
+    /** Returns whether this process has uploaded an object. */
+    synchronized boolean isOwn(Stored object) {
+        return uploader != 0 && object.uploader() == uploader;
     }
 
     /** Refuses uploads and omits deletions until the next complete comparison, and returns the reason. */

@@ -20,6 +20,7 @@ import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.broker.traffic.TrafficStats;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.inspect.ListRow;
@@ -234,7 +235,10 @@ final class RingInventory {
                 lags.getCount(),
                 lags.getSum(),
                 null,
-                retained == null ? 0 : retained.extent().bytes());
+                retained == null ? 0 : view.archive().measureSkipped(retained).archivedBytes(),
+                retained == null || retained.retentionMs() == TopicRetention.NONE
+                        ? "default"
+                        : TopicRetention.format(retained.retentionMs()));
     }
 
     /**

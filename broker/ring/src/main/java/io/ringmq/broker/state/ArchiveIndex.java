@@ -9,6 +9,8 @@ import io.ringmq.store.state.StateStore.Direction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -119,6 +121,33 @@ public final class ArchiveIndex {
     public List<Pack> packsAfter(@Nullable Pack previous, int maxPacks) {
         byte[] from = previous == null ? packKey(0, 0) : packKey(previous.topicId(), previous.position() + 1);
         return first(KeyRange.of(from, packKey(Integer.MAX_VALUE, 0)), maxPacks, (key, value) -> decodePack(value));
+    }
+
+    /** Returns the bytes of the packs and blocks with these labels, by the position of the pack. */
+    NavigableMap<Long, Integer> sizesByPack(RetainedTopic topic, List<String> labels) {
+        NavigableMap<Long, Integer> sizes = new TreeMap<>();
+        KeyRange range = KeyRange.prefix(key(PACK).putInt(topic.id()).toBytes());
+        store.scan(Family.ARCHIVE, range, Direction.ASCENDING, (key, value) -> {
+            Pack pack = decodePack(value);
+            String label = pack.label();
+            if (labels.stream().anyMatch(each -> each.startsWith(label))) {
+                sizes.put(pack.position(), labels.contains(label) ? pack.sizeBytes() : blockBytes(topic, pack, labels));
+            }
+            return !labels.isEmpty();
+        });
+        return sizes;
+    }
+
+    private int blockBytes(RetainedTopic topic, Pack pack, List<String> labels) {
+        int bytes = 0;
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            Block block = search(topic, queueId, each -> each.position() < pack.position());
+            while (block != null && block.position() < pack.position() + pack.sizeBytes()) {
+                bytes += labels.contains(pack.label(block)) ? block.sizeBytes() : 0;
+                block = blockFrom(topic.id(), queueId, block.endOffset());
+            }
+        }
+        return bytes;
     }
 
     private static Pack decodePack(byte[] value) {

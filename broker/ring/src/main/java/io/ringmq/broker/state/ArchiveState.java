@@ -97,9 +97,18 @@ public final class ArchiveState implements StatePart {
         return topics.get(name);
     }
 
-    /** Returns whether a topic has or had this id. */
-    public boolean hasIssued(int topicId) {
-        return catalog.hasIssued(topicId);
+    /** Returns whether a topic had this id and was deleted. It searches all topics. */
+    public boolean wasDeleted(int topicId) {
+        return catalog.wasDeleted(topicId);
+    }
+
+    /** Finds the sizes of what an operator has skipped, for {@link RetainedTopic#archivedBytes}, if that has changed. */
+    public RetainedTopic measureSkipped(RetainedTopic topic) {
+        List<String> labels = topic.skipped();
+        if (!labels.equals(topic.measured.labels())) {
+            topic.measured = new RetainedTopic.Skipped(labels, index.sizesByPack(topic, labels));
+        }
+        return topic;
     }
 
     /** Returns whether any topic ever had a retention in a frozen state. */

@@ -335,7 +335,7 @@ final class CatalogState implements CatalogView {
         return id;
     }
 
-    boolean hasIssued(int topicId) {
-        return topicId < nextTopicId;
+    boolean wasDeleted(int topicId) {
+        return topicId < nextTopicId && topics.values().stream().noneMatch(topic -> topic.id() == topicId);
     }
 }

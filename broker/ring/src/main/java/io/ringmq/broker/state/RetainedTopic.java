@@ -2,7 +2,9 @@ package io.ringmq.broker.state;
 
 import io.ringmq.remoting.message.TopicRetention;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -25,6 +27,14 @@ public final class RetainedTopic {
 
     /** For each queue, its start and the end of its archive. */
     private volatile AtomicLongArray queues = new AtomicLongArray(0);
+
+    /** What an operator had skipped when it was last measured. It is no replicated state, and any thread sets it. */
+    volatile Skipped measured = Skipped.NONE;
+
+    /** The labels of skipped packs and blocks, and their bytes by the position of the pack. */
+    record Skipped(List<String> labels, NavigableMap<Long, Integer> bytes) {
+        static final Skipped NONE = new Skipped(List.of(), Collections.emptyNavigableMap());
+    }
 
     /** The packs of a topic that have not expired. */
     public record Extent(Pack.Point start, Pack.Point end) {
@@ -82,6 +92,15 @@ public final class RetainedTopic {
         return written;
     }
 
+    /** Returns the size of the packs that have not expired, less what {@link ArchiveState#measureSkipped} has found. */
+    public long archivedBytes() {
+        Extent extent = written;
+        return extent.bytes()
+                - measured.bytes.tailMap(extent.start.position()).values().stream()
+                        .mapToLong(bytes -> bytes)
+                        .sum();
+    }
+
     Extent appliedExtent() {
         return applied;
     }
@@ -107,6 +126,11 @@ public final class RetainedTopic {
     /** Returns whether a queue has archived messages that have not expired. */
     public boolean hasBlocks(int queueId) {
         return archivedEnd(queueId) > start(queueId);
+    }
+
+    /** Returns a number above the ids of all queues that have an archive. */
+    int queueCount() {
+        return queues.length() / 2;
     }
 
     private long get(int index) {

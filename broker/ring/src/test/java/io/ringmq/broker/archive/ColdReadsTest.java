@@ -85,6 +85,11 @@ class ColdReadsTest {
                 type);
     }
 
+    private JsonNode topicRow() {
+        return inspect(RequestCode.INSPECT_TOPIC, new Queries.TopicQuery("t", 0, 2), JsonNode.class)
+                .get("row");
+    }
+
     @Test
     void pullsReadTheWholeQueueAndFetchEachBlockOnce() {
         assertEquals(0, node.ring.view().minOffset("t", 0));
@@ -237,10 +242,8 @@ class ColdReadsTest {
         assertEquals(
                 entries.get(100).storeTimestampMs(),
                 node.ring.view().storeTimeMs("t", 0, 100).orElseThrow());
-        Command response = node.ring
-                .handle(RecordJson.request(RequestCode.INSPECT_TOPIC, new Queries.TopicQuery("t", 0, 2)))
-                .response(ResponseCode.SUCCESS);
-        JsonNode row = RecordJson.decode(response.body(), JsonNode.class).get("row");
+        JsonNode row = topicRow();
+        assertEquals("30d", row.get("retention").asText());
         assertEquals(ALL, row.get("messages").asLong());
         assertEquals(node.status().bytes(), row.get("archivedBytes").asLong());
         assertEquals(
@@ -312,6 +315,7 @@ class ColdReadsTest {
     @Test
     void aDamagedBlockIsReportedWithItsOffsetsAndCanBeSkipped() {
         Block damaged = blocks().get(1);
+        long storedBytes = node.status().bytes();
         node.objects.flipBit(node.packs().get(0), 8 * (damaged.position() + 20));
         node.pull("t", damaged.firstOffset() - 1).response(ResponseCode.SUCCESS);
         String report = String.valueOf(node.pull("t", damaged.firstOffset())
@@ -328,6 +332,9 @@ class ColdReadsTest {
         rest.removeAll(range(damaged.firstOffset(), damaged.endOffset()));
         assertEquals(rest, node.pullAll("t", 0, "*"));
         assertEquals(List.of(), node.status().damage());
+        assertEquals(
+                storedBytes - damaged.sizeBytes(),
+                topicRow().get("archivedBytes").asLong());
         GroupClient group = new GroupClient(node.ring, "g");
         group.commit("t", 0, damaged.firstOffset());
         assertEquals(
@@ -397,6 +404,7 @@ class ColdReadsTest {
     void aLostPackIsFoundWithoutAReaderAndServesAgainWhenItIsBack() throws IOException {
         String name = node.packs().get(0);
         byte[] bytes = node.objects.get(name, 0, Integer.MAX_VALUE);
+        long storedBytes = node.status().bytes();
         node.objects.delete(name);
         node.pass(TimeUnit.HOURS.toMillis(1));
         String report = node.status().damage().get(0);
@@ -410,11 +418,15 @@ class ColdReadsTest {
 
         node.put("t", remedy(report));
         assertEquals("t", node.status().skippingTopics());
+        node.timer.advance(BlockCache.KEEP_MS);
+        assertEquals(storedBytes - bytes.length, node.status().bytes());
+        assertEquals(storedBytes - bytes.length, topicRow().get("archivedBytes").asLong());
         long next = node.pullAll("t", 0, "*").get(0);
         assertTrue(report.contains("offsets 0 to " + (next - 1) + ")"), report);
 
         node.objects.put(name, Content.of(bytes));
         node.put("t", "-" + TopicRetention.SKIP);
+        assertEquals(storedBytes, topicRow().get("archivedBytes").asLong());
         node.timer.advance(1_000);
         assertEquals(range(0, ALL), node.pullAll("t", 0, "*"));
         assertEquals(List.of(), node.status().damage());

@@ -314,7 +314,7 @@ class TopicRetentionTest {
     }
 
     @Test
-    void orphansAreSweptAfterADayAndOtherObjectsStay() throws IOException {
+    void theOrphansOfThisProcessAreSweptAtOnceAndOthersAfterTheRetention() throws IOException {
         node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 5);
         node.faults = (call, name, effect) -> {
@@ -333,27 +333,44 @@ class TopicRetentionTest {
         String notes = node.packs().get(0).replaceFirst("[^/]*$", "notes.txt");
         node.objects.put(notes, Content.of(new byte[1]));
         node.pass(DAY_MS / 2);
-        assertEquals(1_503, node.packs().size());
-        node.pass(DAY_MS / 2);
-        assertEquals(2, node.packs().size());
-        assertEquals(notes, node.packs().get(1));
+        assertEquals(1_502, node.packs().size());
         assertEquals(range(0, 5), node.pullAll("t", 0, "*"));
+        node.pass(31 * DAY_MS);
+        node.pass(ArchivingRing.KEEP_EXPIRED_MS);
+        assertEquals(List.of(notes), node.packs());
     }
 
-    /** The ring is an old copy of another, which has gone on with the same topic or has created a new one. */
-    @ParameterizedTest
-    @CsvSource({"0, 1000000", "100, 0"})
-    void thePacksOfAnotherCopyOfTheRingStopTheArchive(int laterTopics, long position) throws IOException {
+    /** The ring is an old copy of another, which has since uploaded one pack. */
+    @Test
+    void aPackAtTheEndOfTheArchiveStaysUntilItsMessagesHaveExpired() throws IOException {
         node.put("t", "+ringmq.retention=30d");
         node.send("t", 0, 5);
         node.archiveAndDelete();
+        String foreign = putForeignPack("t", 0, node.status().bytes());
+
+        node.pass(30 * DAY_MS);
+        assertTrue(node.packs().contains(foreign));
+        node.pass(DAY_MS);
+        assertEquals(List.of(), node.packs());
+    }
+
+    private String putForeignPack(String topic, int laterTopics, long position) throws IOException {
         int topicId =
-                Objects.requireNonNull(node.ring.parts().shared().archive().topic("t"))
-                                .id()
-                        + laterTopics;
-        String foreign =
+                Objects.requireNonNull(node.ring.parts().shared().find(topic)).id() + laterTopics;
+        String name =
                 node.packs().get(0).replaceFirst("[^/]*$", "%010d-%019d-%016x.zst".formatted(topicId, position, 1));
-        node.objects.put(foreign, Content.of(new byte[1]));
+        node.objects.put(name, Content.of(new byte[1]));
+        return name;
+    }
+
+    /** The ring is an old copy of another, which has gone on with a topic, has created one, or archives a further one. */
+    @ParameterizedTest
+    @CsvSource({"t, 0, 1000000", "t, 100, 0", "padding, 0, 0"})
+    void thePacksOfAnotherCopyOfTheRingStopTheArchive(String topic, int laterTopics, long position) throws IOException {
+        node.put("t", "+ringmq.retention=30d");
+        node.send("t", 0, 5);
+        node.archiveAndDelete();
+        String foreign = putForeignPack(topic, laterTopics, position);
         List<String> before = node.packs();
         node.pass(2 * DAY_MS);
         node.send("t", 0, 1);

@@ -57,7 +57,8 @@ public final class TopicCommand {
             @Mixin RingScope scope)
             throws IOException {
         scope.run(session, admin -> {
-            OutputTable table = new OutputTable("name", "queues", "messages", "inPerSecond", "groups", "lag");
+            OutputTable table =
+                    new OutputTable("name", "queues", "messages", "inPerSecond", "groups", "lag", "retention");
             for (TopicSummary topic : admin.topics().list(search, internal)) {
                 table.row(
                         topic.name(),
@@ -65,7 +66,8 @@ public final class TopicCommand {
                         topic.messages(),
                         ReportFormat.rate(topic.inPerSecond()),
                         topic.groups(),
-                        topic.lag());
+                        topic.lag(),
+                        topic.retention());
             }
             session.output()
                     .print(
@@ -102,6 +104,7 @@ public final class TopicCommand {
                                     ReportFormat.rate(topic.summary().inPerSecond()))
                             .with("groups", topic.summary().groups())
                             .with("lag", topic.summary().lag())
+                            .with("retention", topic.summary().retention())
                             .with("settings", table(topic.settings()))
                             .with("queues", queues));
         });
