@@ -11,7 +11,7 @@ ensure_peers() {
   local word
   for word in $named; do
     case "$word" in
-      kafka) ensure_peer_libraries kafka ;;
+      kafka | kafka-recommended) ensure_peer_libraries kafka ;;
       rocketmq-dledger | rocketmq-controller) ensure_peer_libraries rocketmq ;;
       rocketmq-proxy) ensure_peer_libraries rocketmq && ensure_peer_libraries rocketmq-proxy ;;
       nats) ensure_server nats-server nats-server ;;

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures two sides in turn, A B B A ..., with the other one paused. Anything that slows the machine for a while slows
@@ -19,6 +20,7 @@ final class Alternation {
     private final Map<String, String> labels;
     private final double sizeBytes;
     private final Consumer<Result> results;
+    private @Nullable Side running;
 
     /**
      * Creates an alternation of two paused sides.
@@ -40,15 +42,19 @@ final class Alternation {
      * @param warmupPairs the number of pairs that are measured but not reported, because they run cold code
      * @return the pairs
      */
-    List<Result> run(int warmupPairs, int pairs) {
+    List<Result> run(int warmupPairs, StoppingRule rule) {
         List<Result> measured = new ArrayList<>();
-        for (int pair = -warmupPairs; pair < pairs; pair++) {
-            Map<String, Double> ratiosOfPair = ratios(pair);
-            if (pair >= 0) {
-                Result ratios = pair(pair, ratiosOfPair);
-                results.accept(ratios);
-                measured.add(ratios);
+        try {
+            for (int pair = -warmupPairs; pair < 0 || !rule.isEnough(measured); pair++) {
+                Map<String, Double> ratiosOfPair = ratios(pair);
+                if (pair >= 0) {
+                    Result ratios = pair(pair, ratiosOfPair);
+                    results.accept(ratios);
+                    measured.add(ratios);
+                }
             }
+        } finally {
+            pauseRunning();
         }
         return measured;
     }
@@ -73,14 +79,22 @@ final class Alternation {
         return Ratios.of(turn(pair, "a", a), metricsB);
     }
 
+    /** A side that ends one pair and begins the next is not paused in between, because resuming takes seconds. */
     private Map<String, Double> turn(int pair, String name, Side side) {
-        side.resume();
-        try {
-            Map<String, Double> metrics = side.measure();
-            report(pair, name, side, metrics);
-            return metrics;
-        } finally {
-            side.pause();
+        if (running != side) {
+            pauseRunning();
+            running = side;
+            side.resume();
+        }
+        Map<String, Double> metrics = side.measure();
+        report(pair, name, side, metrics);
+        return metrics;
+    }
+
+    private void pauseRunning() {
+        if (running != null) {
+            running.pause();
+            running = null;
         }
     }
 

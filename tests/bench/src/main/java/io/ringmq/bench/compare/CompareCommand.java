@@ -1,5 +1,6 @@
 package io.ringmq.bench.compare;
 
+import io.ringmq.bench.report.Metric;
 import io.ringmq.bench.report.Result;
 import io.ringmq.bench.report.ResultSections;
 import io.ringmq.bench.system.FlushMode;
@@ -8,6 +9,7 @@ import io.ringmq.cluster.process.AwaitException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +24,25 @@ import picocli.CommandLine.Option;
         description = {
             "Starts two systems and measures them in alternation, A B B A ..., the other one stopped;",
             "with --deduplication-b or --one-cluster one, of which two topics are measured.",
-            "Prints every window, and the median ratio of the pairs with its spread."
+            "Prints every window, and the ratios with their 95 %% confidence intervals.",
+            "Without --pairs it takes short pairs until the interval is within a tenth, and then does the same at a light",
+            "load. The defaults are then --prime-seconds 0 --steady-seconds 300 --warmup-pairs 0 --warmup-seconds 1 --seconds 3."
         })
 public final class CompareCommand implements Callable<Integer> {
     private static final int COLD_WINDOWS = 4;
     private static final int COLD_WINDOW_SECONDS = 30;
+    private static final int TRIAL_PAIRS = 5;
+    private static final int SHORT_WARMUP_SECONDS = 1;
+    private static final int SHORT_SECONDS = 3;
+    private static final int STEADY_SECONDS = 300;
+    private static final String LIGHT = "light";
 
     @Option(
             names = "--a",
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
             description =
-                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats or etcd (${DEFAULT-VALUE})")
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, kafka-recommended, nats or etcd (${DEFAULT-VALUE})")
     private SystemKind a = SystemKind.RINGMQ;
 
     @Option(
@@ -105,8 +114,23 @@ public final class CompareCommand implements Callable<Integer> {
             description = "one or more of ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE})")
     private List<Workload> workloads = List.of(Workload.W2);
 
-    @Option(names = "--pairs", defaultValue = "5", description = "measured pairs (${DEFAULT-VALUE})")
-    private int pairs;
+    @Option(names = "--pairs", description = "measure exactly this many pairs")
+    private @Nullable Integer pairs;
+
+    @Option(
+            names = "--max-pairs",
+            defaultValue = "40",
+            description = "without --pairs, stop here even if the interval is not within a tenth (${DEFAULT-VALUE})")
+    private int maxPairs;
+
+    @Option(
+            names = "--light-rate",
+            defaultValue = "100",
+            description = {
+                "messages a second of the light load, which the clients of flow send after a workload of messages;",
+                "0 for none (${DEFAULT-VALUE}; 0 with --pairs)"
+            })
+    private int lightRate;
 
     @Option(names = "--warmup-pairs", defaultValue = "1", description = "unmeasured warm-up pairs (${DEFAULT-VALUE})")
     private int warmupPairs;
@@ -131,8 +155,9 @@ public final class CompareCommand implements Callable<Integer> {
         options.requireSecurable(a, b);
         workloads = options.workloads(workloads);
         options.requireDeployable(workloads, clientKindA, clientKindB);
-        Recorder recorder = options.record();
         requireOneCluster();
+        requireCounts();
+        Recorder recorder = options.record();
         try (SystemUnderTest systemA = shared() ? options.startShared(clientKindA) : options.start(a, clientKindA);
                 SystemUnderTest systemB = startB(systemA, clientKindB)) {
             recorder.accept(systemA.facts(recorder.run(), options.flush()));
@@ -145,6 +170,9 @@ public final class CompareCommand implements Callable<Integer> {
             for (Workload workload : workloads) {
                 whole &= workload == Workload.COLD || survives(duel, workload, axis(clientKindA, clientKindB));
             }
+            if (hasLightLoad() && !workloads.contains(Workload.FLOW)) {
+                whole &= survives(duel, Workload.FLOW, axis(clientKindA, clientKindB));
+            }
             return whole ? 0 : 1;
         }
     }
@@ -155,6 +183,15 @@ public final class CompareCommand implements Callable<Integer> {
 
     private boolean shared() {
         return deduplicationB || oneCluster;
+    }
+
+    private void requireCounts() {
+        if (pairs != null && options.isGiven("--max-pairs")) {
+            throw new IllegalArgumentException("--pairs fixes the number of pairs; leave it or --max-pairs out");
+        }
+        if (maxPairs < 2 || lightRate < 0) {
+            throw new IllegalArgumentException("name 2 or more for --max-pairs, and 0 or more for --light-rate");
+        }
     }
 
     private void requireOneCluster() {
@@ -190,8 +227,10 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private void prime(PairedComparison duel) {
-        LoadPlan plan = options.plan();
-        priming.prime(duel, new PairedComparison.Plans(plan, plan), List.of(Workload.W4, Workload.W2));
+        if (pairs != null || options.isGiven("--prime-seconds")) {
+            LoadPlan plan = options.plan();
+            priming.prime(duel, new PairedComparison.Plans(plan, plan), List.of(Workload.W4, Workload.W2));
+        }
     }
 
     /** Runs one workload. If it fails, the others are still measured. */
@@ -206,25 +245,68 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private FlushMode flushOfB() {
-        return flushB == null ? options.flushMode() : flushB;
+        if (flushB != null) {
+            return flushB;
+        }
+        return b == SystemKind.KAFKA_RECOMMENDED ? FlushMode.ASYNC : options.flushMode();
     }
 
+    private boolean hasLightLoad() {
+        return lightRate > 0
+                && (pairs == null || options.isGiven("--light-rate"))
+                && workloads.stream().anyMatch(Workload::sendsContinuously);
+    }
+
+    /** A flow that was not asked for only warms up the clients and brokers for the light load. */
     private void compare(PairedComparison duel, Workload workload, String axis) {
         System.out.println();
         System.out.println(workload.label() + ": " + workload.title());
-        // Trials and idle measurements need no warm-up.
-        boolean warmsUp = workload != Workload.W6 && workload != Workload.IDLE;
-        PairedComparison.Rounds rounds = warmsUp
-                ? new PairedComparison.Rounds(options.warming(workload), warmupWindows, warmupPairs, pairs)
-                : new PairedComparison.Rounds(0, pairs);
-        LoadPlan plan = turnMs == 0 ? options.plan() : options.plan().with(LoadPlan.TURN_MS, Integer.toString(turnMs));
-        if (workload == Workload.COLD) {
-            rounds = new PairedComparison.Rounds(0, COLD_WINDOWS);
-            plan = plan.withWindowLengths(0, COLD_WINDOW_SECONDS);
+        PairedComparison.Rounds rounds = rounds(workload);
+        LoadPlan plan = plan(workload);
+        try (PairedComparison.Sides sides = duel.warm(workload, new PairedComparison.Plans(plan, plan), rounds, axis)) {
+            if (workloads.contains(workload)) {
+                print(sides.alternate(workload.label(), rounds.warmupPairs(), rounds.pairs()), rounds.pairs());
+            }
+            if (workload == Workload.FLOW && hasLightLoad()) {
+                System.out.println(LIGHT + ": the same clients at " + lightRate + " messages a second");
+                sides.pace(lightRate);
+                StoppingRule rule = rule(Metric.DELIVERY_P50_US);
+                print(sides.alternate(LIGHT, 0, rule), rule);
+            }
         }
-        List<Result> measured = duel.compare(workload, new PairedComparison.Plans(plan, plan), rounds, axis);
+    }
+
+    private PairedComparison.Rounds rounds(Workload workload) {
+        if (workload.isTrial()) {
+            int trials = Objects.requireNonNullElse(pairs, TRIAL_PAIRS);
+            return new PairedComparison.Rounds(0, workload == Workload.COLD ? COLD_WINDOWS : trials);
+        }
+        return new PairedComparison.Rounds(
+                options.warming(workload, pairs == null ? STEADY_SECONDS : 0),
+                warmupWindows,
+                pairs != null || options.isGiven("--warmup-pairs") ? warmupPairs : 0,
+                rule(workload.mainMetric()));
+    }
+
+    private StoppingRule rule(Metric metric) {
+        return pairs == null ? StoppingRule.withinATenth(metric, maxPairs) : StoppingRule.exactly(pairs);
+    }
+
+    private LoadPlan plan(Workload workload) {
+        LoadPlan plan = pairs == null && !workload.isTrial()
+                ? options.plan(SHORT_WARMUP_SECONDS, SHORT_SECONDS)
+                : options.plan();
+        plan = turnMs == 0 ? plan : plan.with(LoadPlan.TURN_MS, Integer.toString(turnMs));
+        return workload == Workload.COLD ? plan.withWindowLengths(0, COLD_WINDOW_SECONDS) : plan;
+    }
+
+    private static void print(List<Result> measured, StoppingRule rule) {
         System.out.println();
         System.out.println(new ResultSections(measured).ratios());
+        rule.verdict(measured.stream()
+                        .filter(result -> result.type().equals("pair"))
+                        .toList())
+                .ifPresent(verdict -> System.out.println(verdict + "\n"));
     }
 
     /** Returns how --b differs from --a, if they are the same system. */

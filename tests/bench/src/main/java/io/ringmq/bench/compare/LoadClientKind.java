@@ -1,6 +1,7 @@
 package io.ringmq.bench.compare;
 
 import io.ringmq.bench.system.SystemKind;
+import java.util.EnumSet;
 import java.util.Locale;
 
 /** The client library that a load generator sends with. */
@@ -14,6 +15,8 @@ public enum LoadClientKind {
     /** The RingMQ SDK with idempotent producers. */
     SDK_IDEMPOTENT("ringmq_idempotent", "tests/bench/client-ringmq"),
     KAFKA("kafka", "tests/bench/client-kafka"),
+    /** Kafka's client with its default batching and with compression. */
+    KAFKA_RECOMMENDED("kafka_recommended", "tests/bench/client-kafka"),
     NATS("nats", "tests/bench/client-nats"),
     ETCD("etcd", "tests/bench/peers/etcd-client");
 
@@ -49,11 +52,12 @@ public enum LoadClientKind {
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER -> STOCK;
             case ROCKETMQ_PROXY -> GRPC;
             case KAFKA -> KAFKA;
+            case KAFKA_RECOMMENDED -> KAFKA_RECOMMENDED;
             case NATS -> NATS;
             case ETCD -> ETCD;
             case RINGMQ ->
                 switch (peer) {
-                    case KAFKA, NATS, ETCD -> SDK;
+                    case KAFKA, KAFKA_RECOMMENDED, NATS, ETCD -> SDK;
                     case ROCKETMQ_PROXY -> GRPC;
                     default -> STOCK;
                 };
@@ -62,6 +66,8 @@ public enum LoadClientKind {
 
     /** Returns whether this client works with a system. */
     boolean supports(SystemKind system) {
-        return system == SystemKind.RINGMQ ? this != KAFKA && this != NATS && this != ETCD : of(system, system) == this;
+        return system == SystemKind.RINGMQ
+                ? EnumSet.of(STOCK, GRPC, SDK, SDK_IDEMPOTENT).contains(this)
+                : of(system, system) == this;
     }
 }

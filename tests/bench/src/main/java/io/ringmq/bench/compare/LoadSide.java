@@ -14,6 +14,7 @@ final class LoadSide extends SystemSide {
 
     private final WindowedLoad load;
     private final String topic;
+    private int perSecond;
 
     private LoadSide(SystemUnderTest contestant, WindowedLoad load, String topic) {
         super(contestant);
@@ -44,6 +45,11 @@ final class LoadSide extends SystemSide {
         }
     }
 
+    /** Limits the rate of a flow in all later windows. */
+    void pace(int messagesPerSecond) {
+        perSecond = messagesPerSecond;
+    }
+
     @Override
     public void resume() {
         load.signal(Signal.CONT);
@@ -58,7 +64,7 @@ final class LoadSide extends SystemSide {
 
     @Override
     public Map<String, Double> measure() {
-        Map<String, Double> metrics = new LinkedHashMap<>(load.window(topic));
+        Map<String, Double> metrics = new LinkedHashMap<>(load.window(topic, perSecond));
         metrics.putAll(WindowMetrics.memory(contestant.system().brokerPids()));
         return metrics;
     }

@@ -95,6 +95,7 @@ final class MeasureOptions {
 
     private final Await await = new Await(Clock.systemUTC());
     private final Distribution distribution = Distribution.fromSystemProperty();
+    private boolean killsNodes;
 
     LoadPlan plan() {
         Map<String, String> loadArguments = new TreeMap<>(deployed ? Deployed.LOAD : Map.of());
@@ -102,8 +103,16 @@ final class MeasureOptions {
         return new LoadPlan(queues, sizeBytes, warmupSeconds, seconds, loadArguments);
     }
 
-    /** The workloads that {@code --workload} names, or the default of the configuration. */
+    /** Returns the plan with other defaults for the lengths of a window. */
+    LoadPlan plan(int defaultWarmupSeconds, int defaultSeconds) {
+        return plan().withWindowLengths(
+                        isGiven("--warmup-seconds") ? warmupSeconds : defaultWarmupSeconds,
+                        isGiven("--seconds") ? seconds : defaultSeconds);
+    }
+
+    /** Chooses the workloads that {@code --workload} names, or the default of the configuration. */
     List<Workload> workloads(List<Workload> named) {
+        killsNodes = named.contains(Workload.W6);
         return deployed && !isGiven("--workload") ? List.of(Workload.FLOW) : named;
     }
 
@@ -129,7 +138,7 @@ final class MeasureOptions {
         }
     }
 
-    private boolean isGiven(String option) {
+    boolean isGiven(String option) {
         return command.commandLine().getParseResult().hasMatchedOption(option);
     }
 
@@ -139,10 +148,16 @@ final class MeasureOptions {
 
     /** Returns the warm-up of a workload. The workload of cold brokers has none. */
     WarmUp warming(Workload workload) {
+        return warming(workload, steadySeconds);
+    }
+
+    /** Returns the warm-up with another default for its limit. */
+    WarmUp warming(Workload workload, int defaultSeconds) {
         if (steadySeconds < 0) {
             throw new IllegalArgumentException("--steady-seconds is " + steadySeconds + "; name 0 or more");
         }
-        return workload == Workload.COLD ? WarmUp.NONE : new WarmUp(Duration.ofSeconds(steadySeconds), await.clock());
+        Duration limit = Duration.ofSeconds(isGiven("--steady-seconds") ? steadySeconds : defaultSeconds);
+        return workload == Workload.COLD ? WarmUp.NONE : new WarmUp(limit, await.clock());
     }
 
     String flush() {
@@ -183,6 +198,7 @@ final class MeasureOptions {
                         ownFlush,
                         isSecure(),
                         zones == null ? Placement.LOOPBACK : zones.placement(),
+                        killsNodes,
                         await));
     }
 

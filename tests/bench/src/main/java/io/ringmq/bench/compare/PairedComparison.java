@@ -1,6 +1,7 @@
 package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.Result;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,20 +34,65 @@ final class PairedComparison {
         }
     }
 
-    /** Compares the systems and returns the pairs. {@code axis} names what was varied, or is empty. */
+    /** Compares the systems and returns the windows and pairs. {@code axis} names what was varied, or is empty. */
     List<Result> compare(Workload workload, Plans plans, Rounds rounds, String axis) {
+        try (Sides sides = warm(workload, plans, rounds, axis)) {
+            return sides.alternate(workload.label(), rounds.warmupPairs(), rounds.pairs());
+        }
+    }
+
+    /** Starts the load of each side and warms it up. */
+    Sides warm(Workload workload, Plans plans, Rounds rounds, String axis) {
         Map<String, String> all = new LinkedHashMap<>(labels);
         all.put("workload", workload.label());
         if (!axis.isEmpty()) {
             all.put("axis", axis);
         }
-        try (Side sideA = open(a, workload, plans.a())) {
-            warmUpAndPause(sideA, "a", rounds, all);
-            try (Side sideB = openBeside(sideA, workload, plans.b())) {
-                warmUpAndPause(sideB, "b", rounds, all);
-                return new Alternation(sideA, sideB, all, plans.a().sizeBytes(), results)
-                        .run(rounds.warmupPairs(), rounds.pairs());
-            }
+        Sides sides = new Sides(all, plans.a().sizeBytes());
+        try {
+            warmUpAndPause(sides.add(open(a, workload, plans.a())), "a", rounds, all);
+            warmUpAndPause(sides.add(openBeside(sides.both.get(0), workload, plans.b())), "b", rounds, all);
+            return sides;
+        } catch (RuntimeException e) {
+            sides.close();
+            throw e;
+        }
+    }
+
+    /** Both sides with their load generators, paused. */
+    final class Sides implements AutoCloseable {
+        private final List<Side> both = new ArrayList<>();
+        private final Map<String, String> shared;
+        private final int sizeBytes;
+
+        private Sides(Map<String, String> shared, int sizeBytes) {
+            this.shared = shared;
+            this.sizeBytes = sizeBytes;
+        }
+
+        private Side add(Side side) {
+            both.add(side);
+            return side;
+        }
+
+        /** Limits the rate of all later windows. The workload must be {@link Workload#FLOW}. */
+        void pace(int perSecond) {
+            both.forEach(side -> ((LoadSide) side).pace(perSecond));
+        }
+
+        /** Measures, and returns the windows and pairs, which have this name as their workload. */
+        List<Result> alternate(String workload, int warmupPairs, StoppingRule rule) {
+            Map<String, String> all = new LinkedHashMap<>(shared);
+            all.put("workload", workload);
+            List<Result> measured = new ArrayList<>();
+            var unused = new Alternation(both.get(0), both.get(1), all, sizeBytes, results.andThen(measured::add))
+                    .run(warmupPairs, rule);
+            return measured;
+        }
+
+        @Override
+        public void close() {
+            both.forEach(Side::close);
         }
     }
 
@@ -57,9 +103,9 @@ final class PairedComparison {
      * @param warmupWindows the consecutive windows of each side before the first pair
      * @param warmupPairs the pairs before the first one that counts
      */
-    record Rounds(WarmUp warming, int warmupWindows, int warmupPairs, int pairs) {
+    record Rounds(WarmUp warming, int warmupWindows, int warmupPairs, StoppingRule pairs) {
         Rounds(int warmupPairs, int pairs) {
-            this(WarmUp.NONE, 0, warmupPairs, pairs);
+            this(WarmUp.NONE, 0, warmupPairs, StoppingRule.exactly(pairs));
         }
     }
 

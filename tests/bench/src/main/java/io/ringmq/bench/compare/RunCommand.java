@@ -27,7 +27,7 @@ public final class RunCommand implements Callable<Integer> {
             defaultValue = "ringmq",
             converter = SystemKindConverter.class,
             description =
-                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats or etcd (${DEFAULT-VALUE})")
+                    "ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, kafka-recommended, nats or etcd (${DEFAULT-VALUE})")
     private SystemKind system = SystemKind.RINGMQ;
 
     @Option(names = "--client", description = "stock (default), grpc or sdk, if --system is ringmq")

@@ -70,8 +70,8 @@ public final class ScaleCommand implements Callable<Integer> {
         try {
             SystemUnderTest larger = start(size, recorder);
             PairedComparison duel = new PairedComparison(larger, base, recorder.labels(options.flush()), recorder);
-            PairedComparison.Rounds rounds =
-                    new PairedComparison.Rounds(options.warming(axis.workload()), 0, warmupPairs, pairs);
+            PairedComparison.Rounds rounds = new PairedComparison.Rounds(
+                    options.warming(axis.workload()), 0, warmupPairs, StoppingRule.exactly(pairs));
             LoadPlan plan = options.plan();
             PairedComparison.Plans plans = new PairedComparison.Plans(axis.plan(plan, size), axis.plan(plan, baseSize));
             priming.prime(duel, plans, List.of(axis.workload()));

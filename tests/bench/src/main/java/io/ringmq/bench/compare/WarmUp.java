@@ -34,18 +34,11 @@ record WarmUp(Duration limit, Clock clock) {
         }
         Instant start = clock.instant();
         List<Steadiness.Window> windows = new ArrayList<>();
-        do {
-            CompilerTime before = CompilerTime.now(pids);
-            double rate = side.measure().getOrDefault(Metric.MESSAGES_PER_SECOND.field(), 0.0);
-            double share = CompilerTime.now(pids).shareSince(before);
-            windows.add(new Steadiness.Window(rate, share));
-            System.out.printf(
-                    Locale.ROOT,
-                    "  warming %s, msg/s %,.0f, JIT %.1f%% of CPU%n",
-                    side.labels().get("system"),
-                    rate,
-                    100 * share);
-        } while (!Steadiness.isSteady(windows) && clock.instant().isBefore(start.plus(limit)));
+        try (CompilerPriority unused = new CompilerPriority(pids)) {
+            do {
+                windows.add(window(side, pids));
+            } while (!Steadiness.isSteady(windows) && clock.instant().isBefore(start.plus(limit)));
+        }
 
         Map<String, String> all = new LinkedHashMap<>(labels);
         all.putAll(side.labels());
@@ -55,5 +48,18 @@ record WarmUp(Duration limit, Clock clock) {
         values.put("windows", (double) windows.size());
         values.put("compilerShare", Steadiness.compilerShare(windows));
         return Optional.of(new Result("warmup", all, values));
+    }
+
+    private static Steadiness.Window window(Side side, List<Long> pids) {
+        CompilerTime before = CompilerTime.now(pids);
+        double rate = side.measure().getOrDefault(Metric.MESSAGES_PER_SECOND.field(), 0.0);
+        double share = CompilerTime.now(pids).shareSince(before);
+        System.out.printf(
+                Locale.ROOT,
+                "  warming %s, msg/s %,.0f, JIT %.1f%% of CPU%n",
+                side.labels().get("system"),
+                rate,
+                100 * share);
+        return new Steadiness.Window(rate, share);
     }
 }

@@ -53,9 +53,9 @@ final class WindowedLoad implements AutoCloseable {
                 () -> watch.ready.get() > windows);
     }
 
-    /** Runs one window with a topic, and returns its result. */
-    Map<String, Double> window(String topic) {
-        return run(topic).metrics();
+    /** Runs one window with a topic, and returns its result. A rate of 0 is no limit. */
+    Map<String, Double> window(String topic, int perSecond) {
+        return run(perSecond == 0 ? topic : "@" + perSecond).metrics();
     }
 
     /** Returns whether it was started to alternate between topics within a window. */

@@ -1,5 +1,6 @@
 package io.ringmq.bench.compare;
 
+import io.ringmq.bench.report.Metric;
 import java.util.List;
 import java.util.Locale;
 
@@ -48,6 +49,21 @@ public enum Workload {
     /** Returns whether nothing consumes, so that a load generator can switch topics between windows. */
     boolean onlySends() {
         return this == W1 || this == W2 || this == W3 || this == W4;
+    }
+
+    /** Returns whether it sends messages for as long as a window lasts. */
+    boolean sendsContinuously() {
+        return onlySends() || this == FLOW || this == LATENCY;
+    }
+
+    /** Returns whether its windows are trials or phases of their own, which need no warm-up and cannot be short. */
+    boolean isTrial() {
+        return this == W6 || this == IDLE || this == COLD;
+    }
+
+    /** Returns the metric that a comparison is about. */
+    Metric mainMetric() {
+        return this == LATENCY ? Metric.DELIVERY_P50_US : Metric.MESSAGES_PER_SECOND;
     }
 
     boolean needsTable() {

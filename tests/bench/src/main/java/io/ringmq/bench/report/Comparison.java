@@ -8,9 +8,9 @@ import java.util.Optional;
  * Two systems measured in alternation under one workload.
  *
  * @param run the start of the program that measured them
- * @param ratios a : b of the pairs, by metric
+ * @param pairs each with the ratios a : b
  */
-record Comparison(Key key, String run, Map<Metric, Spread> ratios, Side a, Side b) {
+record Comparison(Key key, String run, Results pairs, Side a, Side b) {
     /**
      * The identity of a comparison: a later run with the same key replaces it.
      *
@@ -43,7 +43,7 @@ record Comparison(Key key, String run, Map<Metric, Spread> ratios, Side a, Side 
         return new Comparison(
                 key,
                 run,
-                pairs.spreads(),
+                pairs,
                 side(key.sides().a(), key.sides().clientA(), windows.with("side", "a")),
                 side(key.sides().b(), key.sides().clientB(), windows.with("side", "b")));
     }
@@ -61,12 +61,22 @@ record Comparison(Key key, String run, Map<Metric, Spread> ratios, Side a, Side 
                 pair.label("axis"));
     }
 
+    Map<Metric, Spread> ratios() {
+        return pairs.spreads();
+    }
+
+    /** Adds a row with the confidence intervals of the ratios, under the given heading of the first column. */
+    void addIntervals(MarkdownTable table, String heading, List<Metric> metrics) {
+        MarkdownTable.Row row = table.row().cell(heading, Interval.HEADING);
+        metrics.forEach(metric -> row.cell(metric.heading(), pairs.interval(metric)));
+    }
+
     List<Side> sides() {
         return List.of(a, b);
     }
 
     /** Returns the value that a target limits: the ratio, or our own value if the target is absolute. */
     Optional<Spread> figure(Target target) {
-        return Optional.ofNullable((target.absolute() ? a.spreads() : ratios).get(target.metric()));
+        return Optional.ofNullable((target.absolute() ? a.spreads() : ratios()).get(target.metric()));
     }
 }

@@ -48,6 +48,7 @@ final class ComparisonSections {
             table.row()
                     .cell(SYSTEM, "ratio of " + pairs + " pairs")
                     .cells(metrics, c.ratios(), (metric, ratio) -> ratio.asRatio());
+            c.addIntervals(table, SYSTEM, metrics);
         }
         return table.text();
     }

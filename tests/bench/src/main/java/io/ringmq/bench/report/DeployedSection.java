@@ -6,10 +6,10 @@ import java.util.List;
 public final class DeployedSection {
     private static final List<Metric> SPEED = List.of(
             Metric.MESSAGES_PER_SECOND,
-            Metric.P50_US,
-            Metric.P99_US,
             Metric.DELIVERY_P50_US,
             Metric.DELIVERY_P99_US,
+            Metric.P50_US,
+            Metric.P99_US,
             Metric.BROKER_CPU_US,
             Metric.CLIENT_CPU_US,
             Metric.ERRORS);
@@ -49,6 +49,7 @@ public final class DeployedSection {
             table.row()
                     .cell(WHAT, "ratio of " + c.a().windows().all().size() + " pairs")
                     .cells(metrics, c.ratios(), (metric, ratio) -> ratio.asRatio());
+            c.addIntervals(table, WHAT, metrics);
         }
         for (Results windows : results.ofType("window").with("side", "").newestOfEach(ResultSections::measurement)) {
             String axis = windows.first().label("axis");

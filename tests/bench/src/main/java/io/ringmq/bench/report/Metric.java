@@ -8,15 +8,15 @@ public enum Metric {
     MESSAGES_PER_SECOND("messagesPerSecond", "msg/s", 1, 0),
     /** The rate of a drain from the start of the consumer, whereas the plain rate counts from the first message. */
     MESSAGES_PER_SECOND_FROM_START("messagesPerSecondFromStart", "msg/s from start", 1, 0),
+    /** The latency from a send to its arrival at a consumer. */
+    DELIVERY_P50_US("deliveryP50Us", "delivery p50 ms", 1000, 2),
+    DELIVERY_P99_US("deliveryP99Us", "delivery p99 ms", 1000, 2),
     P50_US("p50Us", "p50 ms", 1000, 2),
     P99_US("p99Us", "p99 ms", 1000, 2),
     P999_US("p999Us", "p99.9 ms", 1000, 2),
     MAX_US("maxUs", "max ms", 1000, 1),
     ACK_P50_US("ackP50Us", "ack p50 ms", 1000, 2),
     ACK_P99_US("ackP99Us", "ack p99 ms", 1000, 2),
-    /** The latency from a send to its arrival at a consumer. */
-    DELIVERY_P50_US("deliveryP50Us", "delivery p50 ms", 1000, 2),
-    DELIVERY_P99_US("deliveryP99Us", "delivery p99 ms", 1000, 2),
     /** The bytes between zones for each body byte written. The next three have the same unit. */
     PRODUCER_BYTES("producerBytesPerByte", "producers B/B", 1, 2),
     REPLICATION_BYTES("replicationBytesPerByte", "replication B/B", 1, 2),

@@ -28,19 +28,32 @@ public final class ResultSections {
         this.results = new Results(results);
     }
 
-    /** The ratios of one workload's pairs, beside their targets. */
+    /** The ratios of one workload's pairs beside their targets, their intervals and the medians of both sides. */
     public String ratios() {
-        return MarkdownTable.of(
-                        results.spreads().entrySet(),
-                        (ratio, row) -> row.cell("ratio a : b", ratio.getKey().heading())
-                                .cell("median (min..max)", ratio.getValue().asRatio())
-                                .cell(
-                                        "target",
-                                        verdict(
-                                                results.first(),
-                                                ratio.getKey(),
-                                                ratio.getValue().median())))
+        Results pairs = results.ofType("pair");
+        return MarkdownTable.of(pairs.spreads().entrySet(), (ratio, row) -> {
+                    Metric metric = ratio.getKey();
+                    row.cell("ratio a : b", metric.heading())
+                            .cell("median (min..max)", ratio.getValue().asRatio())
+                            .cell(
+                                    "target",
+                                    verdict(
+                                            pairs.first(),
+                                            metric,
+                                            ratio.getValue().median()))
+                            .cell(Interval.HEADING, pairs.interval(metric))
+                            .cell("a", median("a", metric))
+                            .cell("b", median("b", metric));
+                })
                 .text();
+    }
+
+    private String median(String side, Metric metric) {
+        return results.ofType("window")
+                .with("side", side)
+                .spread(metric.field())
+                .map(spread -> metric.format(spread.median()))
+                .orElse("");
     }
 
     private static String verdict(Result pair, Metric metric, double ratio) {

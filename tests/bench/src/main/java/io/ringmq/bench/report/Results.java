@@ -66,6 +66,11 @@ record Results(List<Result> all) {
         return values.isEmpty() ? Optional.empty() : Optional.of(Spread.of(values));
     }
 
+    /** The confidence interval of a metric in these pairs as text, which is empty if there is none. */
+    String interval(Metric metric) {
+        return Interval.of(all, metric).map(Interval::text).orElse("");
+    }
+
     /** The spread of every metric that any result has. */
     Map<Metric, Spread> spreads() {
         Map<Metric, Spread> spreads = new EnumMap<>(Metric.class);

@@ -59,6 +59,11 @@ abstract class ClientManagedPeer implements Peer {
         return node.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(node));
     }
 
+    /** Returns the name of the client library. */
+    String client() {
+        return kind().label();
+    }
+
     /** Returns the arguments that the admin process needs, besides the address, to be admitted. */
     List<String> adminArguments() {
         return List.of();
@@ -74,7 +79,7 @@ abstract class ClientManagedPeer implements Peer {
 
     private String request(String request) {
         if (admin == null) {
-            String client = kind().label();
+            String client = client();
             String classPath = distribution.load("tests/bench/client-" + client);
             List<String> arguments = new ArrayList<>(List.of(client, address()));
             arguments.addAll(adminArguments());

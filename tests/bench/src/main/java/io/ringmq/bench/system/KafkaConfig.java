@@ -1,6 +1,7 @@
 package io.ringmq.bench.system;
 
 import io.ringmq.cluster.Placement;
+import io.ringmq.cluster.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -18,9 +19,19 @@ import java.util.stream.IntStream;
  *
  * @param dir of the system
  * @param placement off loopback, each node is a zone, and consumers read from the replica of theirs
+ * @param detectsFailures whether it keeps its liveness timeouts, with which it fences brokers that were paused
  */
-record KafkaConfig(Path dir, int basePort, FlushMode flush, Placement placement) {
+record KafkaConfig(Path dir, int basePort, FlushMode flush, Placement placement, boolean detectsFailures) {
     private static final int CONTROLLER = 10;
+    private static final String NO_TIMEOUTS = """
+            broker.session.timeout.ms=3600000
+            controller.quorum.fetch.timeout.ms=3600000
+            replica.lag.time.max.ms=3600000
+            """;
+
+    static KafkaConfig onFreePorts(Path dir, FlushMode flush, Placement placement, boolean detectsFailures) {
+        return new KafkaConfig(dir, Ports.freeBase(KafkaConfig::ports), flush, placement, detectsFailures);
+    }
 
     static List<Integer> ports(int basePort) {
         return IntStream.range(0, Replicas.NODES)
@@ -73,7 +84,10 @@ record KafkaConfig(Path dir, int basePort, FlushMode flush, Placement placement)
                         controllerAddress(node),
                         listener,
                         PeerSystem.dataDir(dir).resolve(PeerSystem.nodeName(node)));
-        return properties + (flush == FlushMode.SYNC ? "log.flush.interval.messages=1\n" : "") + rack(node);
+        return properties
+                + (flush == FlushMode.SYNC ? "log.flush.interval.messages=1\n" : "")
+                + rack(node)
+                + (detectsFailures ? "" : NO_TIMEOUTS);
     }
 
     private String rack(int node) {

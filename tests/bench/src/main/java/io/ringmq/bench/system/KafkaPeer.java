@@ -1,7 +1,5 @@
 package io.ringmq.bench.system;
 
-import io.ringmq.cluster.Placement;
-import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.cluster.process.Distribution;
@@ -25,18 +23,25 @@ final class KafkaPeer extends ClientManagedPeer {
     /** Any 16 bytes in URL-safe Base64; the clusters here are independent, so they can share an id. */
     private static final String CLUSTER_ID = "cmluZ21xLWJlbmNoLWthZg";
 
+    private final SystemKind kind;
     private final KafkaConfig config;
     private final @Nullable KafkaSecurity security;
 
-    KafkaPeer(Path dir, FlushMode flush, boolean secure, Placement placement, Distribution distribution, Await await) {
-        super(dir, distribution, await);
-        this.config = new KafkaConfig(dir, Ports.freeBase(KafkaConfig::ports), flush, placement);
-        this.security = secure ? new KafkaSecurity(dir) : null;
+    KafkaPeer(SystemKind kind, KafkaConfig config, boolean secure, Distribution distribution, Await await) {
+        super(config.dir(), distribution, await);
+        this.kind = kind;
+        this.config = config;
+        this.security = secure ? new KafkaSecurity(config.dir()) : null;
     }
 
     @Override
     public SystemKind kind() {
-        return SystemKind.KAFKA;
+        return kind;
+    }
+
+    @Override
+    String client() {
+        return PEER;
     }
 
     @Override
@@ -57,6 +62,12 @@ final class KafkaPeer extends ClientManagedPeer {
                 config.flush() == FlushMode.SYNC
                         ? "log.flush.interval.messages=1: every replica forces each append before it counts as in its log"
                         : "page cache; Kafka's default, no flush interval");
+        if (!config.detectsFailures()) {
+            facts.put("liveness", "timeouts of an hour, since the system is paused between windows");
+        }
+        if (kind == SystemKind.KAFKA_RECOMMENDED) {
+            facts.put("producer", "default linger.ms and partitioner, compression.type=lz4");
+        }
         if (security != null) {
             facts.put("security", KafkaSecurity.FACT);
         }

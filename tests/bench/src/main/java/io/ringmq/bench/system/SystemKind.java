@@ -16,6 +16,8 @@ public enum SystemKind {
     ROCKETMQ_CONTROLLER,
     ROCKETMQ_PROXY,
     KAFKA,
+    /** Kafka as its manual advises: it never forces its logs, and its producers batch and compress. */
+    KAFKA_RECOMMENDED,
     NATS,
     ETCD;
 
@@ -39,7 +41,9 @@ public enum SystemKind {
 
     /** Returns whether this system supports the flush mode. */
     public boolean supports(FlushMode flush) {
-        return flush == FlushMode.ASYNC ? this != ETCD : this != ROCKETMQ_DLEDGER && this != NATS;
+        return flush == FlushMode.ASYNC
+                ? this != ETCD
+                : this != ROCKETMQ_DLEDGER && this != KAFKA_RECOMMENDED && this != NATS;
     }
 
     /**
@@ -48,7 +52,7 @@ public enum SystemKind {
      * @throws IllegalArgumentException if it cannot
      */
     public void requireSecurable() {
-        if (this != RINGMQ && this != ROCKETMQ_CONTROLLER && this != KAFKA) {
+        if (this != RINGMQ && this != ROCKETMQ_CONTROLLER && this != KAFKA && this != KAFKA_RECOMMENDED) {
             throw new IllegalArgumentException(
                     "--secure is for ringmq, rocketmq-controller and kafka, as is --deployed; leave it out for "
                             + label());
@@ -62,11 +66,13 @@ public enum SystemKind {
      * @param dir the parent of the system's new directory, which is named after the system and the time
      * @param secure whether it has TLS and access control
      * @param placement the placement of a system that can be secured; the others run on loopback
+     * @param killsNodes whether a measurement will kill its nodes, so that Kafka needs its liveness timeouts
      * @throws IllegalArgumentException if the system does not have the flush mode, or cannot be secured
      * @throws IllegalStateException if its software is not installed; the message says how to get it
      * @throws io.ringmq.cluster.process.AwaitException with the end of a log if it does not start
      */
-    public BenchSystem start(Path dir, FlushMode flush, boolean secure, Placement placement, Await await) {
+    public BenchSystem start(
+            Path dir, FlushMode flush, boolean secure, Placement placement, boolean killsNodes, Await await) {
         if (secure) {
             requireSecurable();
         }
@@ -84,7 +90,9 @@ public enum SystemKind {
                 RingSystem.start(RingSystem.spec(systemDir, flush, secure).withPlacement(placement), await);
             case ROCKETMQ_DLEDGER, ROCKETMQ_CONTROLLER, ROCKETMQ_PROXY ->
                 start.apply(new RocketMqPeer(this, systemDir, flush, secure, placement, build));
-            case KAFKA -> start.apply(new KafkaPeer(systemDir, flush, secure, placement, build, await));
+            case KAFKA, KAFKA_RECOMMENDED ->
+                start.apply(new KafkaPeer(
+                        this, KafkaConfig.onFreePorts(systemDir, flush, placement, killsNodes), secure, build, await));
             case ETCD -> start.apply(new EtcdPeer(systemDir));
             case NATS -> start.apply(new NatsPeer(systemDir, build, await));
         };

@@ -17,7 +17,7 @@ class AlternationTest {
 
     @Test
     void sidesAlternateInBothOrdersAndNeverOverlap() {
-        alternation(new Twin("x", 1, 1), new Twin("y", 1, 1)).run(0, 2);
+        alternation(new Twin("x", 1, 1), new Twin("y", 1, 1)).run(0, StoppingRule.exactly(2));
         assertEquals(
                 List.of(
                         "resume x",
@@ -25,8 +25,6 @@ class AlternationTest {
                         "pause x",
                         "resume y",
                         "measure y",
-                        "pause y",
-                        "resume y",
                         "measure y",
                         "pause y",
                         "resume x",
@@ -38,7 +36,7 @@ class AlternationTest {
     @Test
     void aPairHasTheRatiosOfItsTwoWindows() {
         List<Result> pairs =
-                alternation(new Twin("x", 30, 50), new Twin("y", 10, 20)).run(0, 2);
+                alternation(new Twin("x", 30, 50), new Twin("y", 10, 20)).run(0, StoppingRule.exactly(2));
         assertEquals(
                 List.of(3.0, 2.5),
                 pairs.stream().map(p -> p.values().get("p50Us")).toList());
@@ -49,7 +47,7 @@ class AlternationTest {
 
     @Test
     void warmUpPairsAreNotReported() {
-        alternation(new Twin("x", 999, 4), new Twin("y", 1, 2)).run(1, 1);
+        alternation(new Twin("x", 999, 4), new Twin("y", 1, 2)).run(1, StoppingRule.exactly(1));
         assertEquals(
                 List.of("window", "window", "pair"),
                 results.stream().map(Result::type).toList());
@@ -58,7 +56,7 @@ class AlternationTest {
 
     @Test
     void windowsNameTheirSide() {
-        alternation(new Twin("x", 1), new Twin("y", 1)).run(0, 1);
+        alternation(new Twin("x", 1), new Twin("y", 1)).run(0, StoppingRule.exactly(1));
         assertEquals("a", results.get(0).label("side"));
         assertEquals("b", results.get(1).label("side"));
         assertEquals("y", results.get(1).label("system"));
@@ -68,7 +66,7 @@ class AlternationTest {
     @Test
     void failingSideIsStillPaused() {
         Alternation alternation = alternation(new Twin("x"), new Twin("y"));
-        assertThrows(IllegalStateException.class, () -> alternation.run(0, 1));
+        assertThrows(IllegalStateException.class, () -> alternation.run(0, StoppingRule.exactly(1)));
         assertEquals(List.of("resume x", "measure x", "pause x"), calls);
     }
 

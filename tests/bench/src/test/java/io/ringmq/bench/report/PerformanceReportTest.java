@@ -31,12 +31,16 @@ class PerformanceReportTest {
 
     @Test
     void ratiosAreShownNextToTheirTargets() {
-        pair("r1", "kafka", 0, 3.5);
+        pair("r1", "kafka", 0, 3.4);
+        pair("r1", "kafka", 1, 3.5);
+        pair("r1", "kafka", 2, 3.6);
+        results.add(new Result("window", Map.of("side", "a"), Map.of("messagesPerSecond", 700.0)));
+        results.add(new Result("window", Map.of("side", "b"), Map.of("messagesPerSecond", 200.0)));
 
         assertEquals("""
-                | ratio a : b | median (min..max) | target |
-                | --- | --- | --- |
-                | msg/s | **3.50x** (3.50x..3.50x) | at least 4x, MISSED |
+                | ratio a : b | median (min..max) | target | geometric mean (95 % interval) | a | b |
+                | --- | --- | --- | --- | --- | --- |
+                | msg/s | **3.50x** (3.40x..3.60x) | at least 4x, MISSED | **3.50x** (3.26x to 3.76x) | 700 | 200 |
                 """, new ResultSections(results).ratios());
     }
 

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 
 class KafkaConfigTest {
     private final KafkaConfig async =
-            new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.ASYNC, Placement.LOOPBACK);
-    private final KafkaConfig sync = new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, Placement.LOOPBACK);
+            new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.ASYNC, Placement.LOOPBACK, true);
+    private final KafkaConfig sync =
+            new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, Placement.LOOPBACK, false);
 
     @Test
     void portsAreUnique() throws IOException {
@@ -48,11 +49,18 @@ class KafkaConfigTest {
     @Test
     void nodesInZonesServeConsumersOfTheirRack() throws IOException {
         Placement zones = new Placement("10.0.3.1", List.of("10.0.0.1", "10.0.1.1", "10.0.2.1"), "");
-        Properties node = properties(new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, zones), 1);
+        Properties node = properties(new KafkaConfig(Path.of("/run/kafka"), 20_000, FlushMode.SYNC, zones, false), 1);
 
         assertEquals("PLAINTEXT://10.0.1.1:20001,CONTROLLER://10.0.1.1:20011", node.getProperty("listeners"));
         assertEquals("n1", node.getProperty("broker.rack"));
         assertEquals("none", properties(sync, 1).getProperty("replica.selector.class", "none"));
+    }
+
+    @Test
+    void keepsItsLivenessTimeoutsOnlyIfNodesAreKilled() throws IOException {
+        String key = "broker.session.timeout.ms";
+        assertEquals("3600000", properties(sync, 0).getProperty(key));
+        assertEquals("default", properties(async, 0).getProperty(key, "default"));
     }
 
     private static Properties properties(KafkaConfig config, int node) throws IOException {

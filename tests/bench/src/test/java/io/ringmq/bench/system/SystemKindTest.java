@@ -27,18 +27,19 @@ class SystemKindTest {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> SystemKind.forLabel("rocketmq"));
         assertEquals(
-                "'rocketmq' is not a known system; choose one of ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, nats, etcd",
+                "'rocketmq' is not a known system; choose one of ringmq, rocketmq-dledger, rocketmq-controller, rocketmq-proxy, kafka, kafka-recommended, nats, etcd",
                 e.getMessage());
     }
 
     @Test
     void rejectsUnsupportedFlushModeBeforeStarting(@TempDir Path dir) {
         assertTrue(SystemKind.KAFKA.supports(FlushMode.SYNC));
+        assertFalse(SystemKind.KAFKA_RECOMMENDED.supports(FlushMode.SYNC));
         assertFalse(SystemKind.NATS.supports(FlushMode.SYNC));
         Await await = new Await(Clock.systemUTC());
         assertThrows(
                 IllegalArgumentException.class,
-                () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, false, Placement.LOOPBACK, await));
+                () -> SystemKind.ROCKETMQ_DLEDGER.start(dir, FlushMode.SYNC, false, Placement.LOOPBACK, false, await));
         assertFalse(Files.exists(dir.resolve("rocketmq-dledger-sync")));
     }
 
@@ -47,7 +48,7 @@ class SystemKindTest {
         Await await = new Await(Clock.systemUTC());
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class,
-                () -> SystemKind.NATS.start(dir, FlushMode.ASYNC, true, Placement.LOOPBACK, await));
+                () -> SystemKind.NATS.start(dir, FlushMode.ASYNC, true, Placement.LOOPBACK, false, await));
         assertEquals(
                 "--secure is for ringmq, rocketmq-controller and kafka, as is --deployed; leave it out for nats",
                 e.getMessage());

@@ -23,20 +23,37 @@ public final class KafkaClient implements LoadClient {
     private static final int PIPELINE_BATCH_BYTES = 16 << 10;
 
     private final Endpoint endpoint;
+    private final boolean recommended;
 
-    public KafkaClient(Endpoint endpoint) {
+    /**
+     * Creates the client.
+     *
+     * @param recommended whether producers compress, and keep their default linger and partitioner for single messages
+     */
+    public KafkaClient(Endpoint endpoint, boolean recommended) {
         this.endpoint = endpoint;
+        this.recommended = recommended;
     }
 
     @Override
     public Sender openSender(Tuning tuning, String name) {
-        Map<String, Object> settings = producerSettings(tuning);
+        Map<String, Object> settings = producerSettings(recommended ? recommended(tuning) : tuning);
         settings.putAll(KafkaAccess.settings(endpoint.access()));
         settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, endpoint.address());
         settings.put(ProducerConfig.CLIENT_ID_CONFIG, name);
         KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-        return new KafkaSender(producer, endpoint, tuning.style() == Tuning.Style.PIPELINED);
+        boolean clientChooses =
+                recommended ? tuning.style() != Tuning.Style.GROUPED : tuning.style() == Tuning.Style.PIPELINED;
+        return new KafkaSender(producer, endpoint, clientChooses);
+    }
+
+    /** Kafka compresses batches, so it gains little unless the producer may fill them. LZ4 costs it the least CPU. */
+    static Tuning recommended(Tuning tuning) {
+        return new Tuning(
+                tuning.style() == Tuning.Style.PROMPT ? Tuning.Style.DEFAULTS : tuning.style(),
+                tuning.compression() == Tuning.Compression.NONE ? Tuning.Compression.LZ4 : tuning.compression(),
+                tuning.groupBytes());
     }
 
     static Map<String, Object> producerSettings(Tuning tuning) {

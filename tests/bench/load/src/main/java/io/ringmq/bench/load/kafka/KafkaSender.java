@@ -23,7 +23,7 @@ final class KafkaSender implements Sender {
     private final boolean clientChooses;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** @param clientChooses whether the client's own partitioner chooses for asynchronous sends */
+    /** @param clientChooses whether the client's own partitioner chooses for single messages */
     KafkaSender(KafkaProducer<byte[], byte[]> producer, Endpoint endpoint, boolean clientChooses) {
         this.producer = producer;
         this.endpoint = endpoint;
@@ -32,7 +32,7 @@ final class KafkaSender implements Sender {
 
     @Override
     public void send(byte[] body) throws SendFailedException, InterruptedException {
-        sendGroup(List.of(body));
+        sendAll(clientChooses ? null : nextPartition(), List.of(body));
     }
 
     @Override
@@ -48,7 +48,11 @@ final class KafkaSender implements Sender {
 
     @Override
     public void sendGroup(List<byte[]> bodies) throws SendFailedException, InterruptedException {
-        int partition = nextPartition();
+        sendAll(nextPartition(), bodies);
+    }
+
+    private void sendAll(@Nullable Integer partition, List<byte[]> bodies)
+            throws SendFailedException, InterruptedException {
         try {
             Stream<Future<RecordMetadata>> sends = bodies.stream().map(body -> producer.send(record(partition, body)));
             for (Future<RecordMetadata> send : sends.toList()) {

@@ -44,7 +44,13 @@ enum ClientKind {
     KAFKA {
         @Override
         LoadClient connect(Endpoint endpoint) {
-            return new KafkaClient(endpoint);
+            return new KafkaClient(endpoint, false);
+        }
+    },
+    KAFKA_RECOMMENDED {
+        @Override
+        LoadClient connect(Endpoint endpoint) {
+            return new KafkaClient(endpoint, true);
         }
     },
     NATS {

@@ -64,12 +64,21 @@ final class LoadCommand implements Callable<Integer> {
             case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN, PUT, GET -> {
                 try (Workload workload = workload()) {
                     Commands stdinCommands = options.pauseOnStdin ? commands : null;
-                    new Windows(events, stdinCommands, options.runs(), options.turns()::next).run(workload);
+                    new Windows(events, stdinCommands, options.runs(), words -> prepare(workload, words)).run(workload);
                 }
             }
         }
         events.emit("done");
         return 0;
+    }
+
+    /** Applies the words after {@code go}: topics, or a rate for a flow. */
+    private void prepare(Workload workload, List<String> words) {
+        if (workload instanceof Flow flow && words.get(0).startsWith("@")) {
+            flow.pace(Integer.parseUnsignedInt(words.get(0).substring(1)));
+        } else {
+            options.turns().next(words);
+        }
     }
 
     private Workload workload() {

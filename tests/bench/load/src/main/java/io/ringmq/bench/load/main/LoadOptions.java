@@ -133,7 +133,7 @@ final class LoadOptions {
             names = "--pause-on-stdin",
             description = {
                 "before each window wait for the line 'go' on standard input, or 'go TOPIC' for another topic,",
-                "or 'go TOPIC TOPIC' for two that take turns; 'stop' ends it"
+                "or 'go TOPIC TOPIC' for two that take turns, or 'go @RATE' to pace a flow; 'stop' ends it"
             })
     boolean pauseOnStdin;
 

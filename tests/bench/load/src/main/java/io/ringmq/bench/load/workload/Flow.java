@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -27,6 +28,12 @@ public final class Flow implements Workload {
     private final List<Receiver> receivers = new ArrayList<>();
     private final LatencySamples deliveries = new LatencySamples();
     private final ClosedLoop producers;
+    private final Timeline timeline;
+
+    /** The scheduled time of the next send, if there is an interval. */
+    private final AtomicLong nextSendNs = new AtomicLong();
+
+    private volatile long intervalNs;
 
     /**
      * The clients of a flow.
@@ -37,6 +44,7 @@ public final class Flow implements Workload {
 
     /** Takes ownership of the senders. */
     public Flow(Senders senders, LoadClient client, Shape shape, Phases phases, Timeline timeline) {
+        this.timeline = timeline;
         for (String group : shape.groups()) {
             Semaphore groupPermits = new Semaphore(shape.maxLag());
             permits.add(groupPermits);
@@ -53,8 +61,26 @@ public final class Flow implements Workload {
         producers = new ClosedLoop(senders::close, loops, 1, phases, timeline);
     }
 
+    /**
+     * Makes the producers share a fixed rate in all later windows. Latencies then count from the scheduled time of a
+     * send, as in an open loop.
+     */
+    public void pace(int perSecond) {
+        intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
+    }
+
+    private long awaitTurn() throws InterruptedException {
+        if (intervalNs == 0) {
+            return timeline.nowNs();
+        }
+        long scheduledNs = nextSendNs.getAndAdd(intervalNs);
+        timeline.waitUntil(scheduledNs);
+        return scheduledNs;
+    }
+
     @Override
     public WindowResult window(Marks marks) throws InterruptedException {
+        nextSendNs.set(timeline.nowNs());
         Histogram latenciesUs = new Histogram(3);
         WindowResult sends = producers.window(new Marks() {
             @Override
@@ -106,7 +132,7 @@ public final class Flow implements Workload {
                     return;
                 }
             }
-            if (sends.sendOne(samples)) {
+            if (sends.sendOne(samples, awaitTurn())) {
                 groupsWithinLag = 0;
             }
         }

@@ -84,14 +84,19 @@ public final class OpenLoop implements Workload {
         long missing = Math.max(0, schedule.measuredMessages() * groups.count() - received);
         String sendFailure = acks.firstFailure();
         Histogram ackLatencies = acks.take();
+        Histogram deliveries = groups.takeLatencies();
         return new WindowResult(
                 received,
                 missing,
                 missing > 0 && sendFailure == null ? "not received in time" : sendFailure,
                 elapsedUs,
-                groups.takeLatencies(),
+                deliveries,
                 cpuUs,
                 Map.of(
+                        "deliveryP50Us",
+                        deliveries.getValueAtPercentile(50),
+                        "deliveryP99Us",
+                        deliveries.getValueAtPercentile(99),
                         "ackP50Us",
                         ackLatencies.getValueAtPercentile(50),
                         "ackP99Us",

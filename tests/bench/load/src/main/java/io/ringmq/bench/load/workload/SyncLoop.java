@@ -23,12 +23,11 @@ final class SyncLoop implements Loop {
 
     @Override
     public void once(LatencySamples samples) throws InterruptedException {
-        sendOne(samples);
+        sendOne(samples, timeline.nowNs());
     }
 
-    /** Returns whether the message was acknowledged. */
-    boolean sendOne(LatencySamples samples) throws InterruptedException {
-        long startNs = timeline.nowNs();
+    /** Returns whether the message was acknowledged. Its latencies count from {@code startNs}. */
+    boolean sendOne(LatencySamples samples, long startNs) throws InterruptedException {
         try {
             sender.send(bodies.next(startNs));
             samples.record(timeline.nowNs() - startNs);

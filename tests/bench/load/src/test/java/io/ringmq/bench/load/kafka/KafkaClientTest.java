@@ -19,6 +19,12 @@ class KafkaClientTest {
                 settings(Tuning.Style.GROUPED, Tuning.Compression.ZSTD));
     }
 
+    @Test
+    void theRecommendedProducerCompressesAndKeepsItsDefaultLinger() {
+        Tuning prompt = new Tuning(Tuning.Style.PROMPT, Tuning.Compression.NONE, 0);
+        assertEquals(Map.of("compression.type", "lz4"), KafkaClient.producerSettings(KafkaClient.recommended(prompt)));
+    }
+
     private static Map<String, Object> settings(Tuning.Style style, Tuning.Compression compression) {
         return KafkaClient.producerSettings(new Tuning(style, compression, 32 * 1_024));
     }

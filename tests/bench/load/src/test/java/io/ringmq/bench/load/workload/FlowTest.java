@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.bench.load.body.Bodies;
+import io.ringmq.bench.load.body.MessageId;
 import io.ringmq.bench.load.client.LoadClient;
 import io.ringmq.bench.load.client.SendFailedException;
 import io.ringmq.bench.load.client.Tuning;
@@ -12,10 +13,12 @@ import io.ringmq.bench.load.measure.WindowResult;
 import io.ringmq.bench.load.twin.FakeClient;
 import io.ringmq.bench.load.twin.GatedTimeline;
 import io.ringmq.bench.load.twin.ManualTimeline;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class FlowTest {
@@ -48,6 +51,25 @@ class FlowTest {
         run(written, new FakeClient(messages -> {}), new ManualTimeline(), () -> sent.acquireUninterruptibly(MAX_LAG));
 
         assertEquals(MAX_LAG, written.stored().size());
+    }
+
+    @Test
+    void pacedProducersShareOneSchedule() throws InterruptedException {
+        GatedTimeline timeline = new GatedTimeline(20);
+        FakeClient client = new FakeClient(messages -> timeline.sent(1));
+        Tuning tuning = new Tuning(Tuning.Style.PROMPT, Tuning.Compression.NONE, 0);
+        try (Flow flow =
+                new Flow(Senders.open(client, tuning, new Bodies(1, 100), 1), client, SHAPE, PHASES, timeline)) {
+            flow.pace(100);
+            var unused = flow.window(() -> {});
+        }
+        assertEquals(
+                LongStream.range(0, 40).map(send -> send * 10_000_000).boxed().toList(),
+                client.stored().stream()
+                        .map(body -> MessageId.timeNsOf(ByteBuffer.wrap(body)))
+                        .sorted()
+                        .limit(40)
+                        .toList());
     }
 
     private static WindowResult run(LoadClient written, LoadClient read, Timeline timeline, Workload.Marks marks)
