@@ -39,7 +39,8 @@ class LongPartsTest {
                 run_part() { echo "ran $1"; [ "$1" != b ] || { %s; }; }
                 %s
                 """.formatted(ROOT, second, command);
-        return bash(checkout, "bash -euc '" + script + "' && echo 0 || echo $?");
+        // The part of a killed script may still write. The pipe holds the exit code back until it has ended.
+        return bash(checkout, "bash -euc '" + script + "' 2>&1 | cat; echo ${PIPESTATUS[0]}");
     }
 
     private Run run(String second, String command) throws IOException, InterruptedException {
