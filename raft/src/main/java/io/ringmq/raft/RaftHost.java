@@ -86,12 +86,19 @@ public final class RaftHost implements AutoCloseable {
         transport.onUnknownPeer(discovery::refresh);
     }
 
+    /** Starts to listen, and admits no certificate until a group is opened. */
+    public static RaftHost start(RaftHostOptions options) {
+        return start(options, List.of());
+    }
+
     /**
      * Starts to listen.
      *
+     * @param members the nodes whose certificates are admitted at once, because they connect before a group is opened
      * @throws RaftStartException if the address cannot be bound
      */
-    public static RaftHost start(RaftHostOptions options) {
+    public static RaftHost start(RaftHostOptions options, List<RaftPeer> members) {
+        List<Endpoint> admitted = members.stream().map(JRaftPeers::endpoint).toList();
         TransportOptions transport = new TransportOptions(
                 JRaftPeers.endpoint(options.self()),
                 options.bindAddress(),
@@ -101,7 +108,7 @@ public final class RaftHost implements AutoCloseable {
                 options.tls(),
                 options.compression());
         try {
-            return new RaftHost(options, RaftTransport.start(transport, System::nanoTime));
+            return new RaftHost(options, RaftTransport.start(transport, admitted, System::nanoTime));
         } catch (IOException e) {
             throw new RaftStartException("Raft server " + options.self() + ": " + e.getMessage(), e);
         }

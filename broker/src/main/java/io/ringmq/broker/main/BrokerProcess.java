@@ -5,7 +5,6 @@ import io.ringmq.broker.access.NodeAccess;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.admin.AdminNode;
 import io.ringmq.broker.config.BrokerConfig;
-import io.ringmq.broker.config.ClusterMember;
 import io.ringmq.broker.config.MonitoringSettings;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.metrics.NodeMonitor;
@@ -24,7 +23,6 @@ import io.ringmq.raft.LeadershipGuards;
 import io.ringmq.raft.RaftException;
 import io.ringmq.raft.RaftHost;
 import io.ringmq.raft.RaftHostOptions;
-import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.RaftStatus;
 import io.ringmq.raft.rpc.Introduction.Lifecycle;
 import io.ringmq.raft.rpc.Introduction.Stop;
@@ -251,16 +249,17 @@ public final class BrokerProcess implements AutoCloseable {
         monitor.watchReplication(compression);
         NodeIntroduction introduction = new NodeIntroduction(
                 config, NodeIntroduction.capacity(config, space), admin == null ? null : admin.key(), this::lifecycle);
-        ClusterMember self = config.node().self();
-        return resources.add(RaftHost.start(RaftHostOptions.of(
-                        new RaftPeer(self.host(), self.port()), config.network().bindAddress())
+        Founders founders = Founders.of(config.node());
+        RaftHostOptions options = RaftHostOptions.of(
+                        founders.self(), config.network().bindAddress())
                 .withGuards(LeadershipGuards.defaults()
                         .withIneligibility(space::refusalReason)
                         .withIntroduction(introduction, reason -> onSettingsConflict(data, reason))
                         .withBootId(BootId.read())
                         .withRejoining(config.node().bootstrap().rejoinVolume().isPresent()))
                 .withCompression(compression)
-                .withTls(raftTls)));
+                .withTls(raftTls);
+        return resources.add(RaftHost.start(options, founders.members()));
     }
 
     private Lifecycle lifecycle() {

@@ -65,6 +65,7 @@ public final class RaftTransport implements AutoCloseable {
     private static final int MAX_WAITING_CHECKS = 64;
     private static final int MAX_WAITING_COPIES = 64;
     private static final int MAX_ACCEPTED_CONNECTIONS = 256;
+    private static final String NO_GROUP = "";
 
     private final TransportOptions options;
     private final IdleTimeouts idleTimeouts;
@@ -98,8 +99,10 @@ public final class RaftTransport implements AutoCloseable {
     private final RequestDispatcher dispatcher;
     private final Channel server;
 
-    private RaftTransport(TransportOptions options, LongSupplier nanoClock) throws IOException {
+    private RaftTransport(TransportOptions options, Collection<Endpoint> admitted, LongSupplier nanoClock)
+            throws IOException {
         this.options = options;
+        members.set(NO_GROUP, admitted);
         idleTimeouts = new IdleTimeouts(nanoClock);
         handshakes = new TlsHandlerFactory(options.tls());
         rejectionLog = new RejectionLog(nanoClock);
@@ -115,10 +118,12 @@ public final class RaftTransport implements AutoCloseable {
     /**
      * Listens on the port of {@code options.self()}.
      *
+     * @param admitted the nodes whose certificates are accepted besides those of the groups' members
      * @throws IOException if the address cannot be bound
      */
-    public static RaftTransport start(TransportOptions options, LongSupplier nanoClock) throws IOException {
-        return new RaftTransport(options, nanoClock);
+    public static RaftTransport start(TransportOptions options, Collection<Endpoint> admitted, LongSupplier nanoClock)
+            throws IOException {
+        return new RaftTransport(options, admitted, nanoClock);
     }
 
     private Channel listen() throws IOException {

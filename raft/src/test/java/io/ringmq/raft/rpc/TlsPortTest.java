@@ -53,12 +53,18 @@ class TlsPortTest {
     }
 
     private Node serve(String host, RaftTls tls) throws IOException {
+        Node node = listen(host, tls, List.of());
+        node.transport.admit("ring", List.of(new Endpoint("127.0.0.1", 1), new Endpoint("127.0.0.2", 1)));
+        return node;
+    }
+
+    private Node listen(String host, RaftTls tls, List<Endpoint> admitted) throws IOException {
         Endpoint self = new Endpoint(host, FreePorts.take());
         RaftTransport transport = RaftTransport.start(
                 new TransportOptions(self, host, 1, 1, MAX_FRAME_BYTES, tls, ZoneCompression.forZone("")),
+                admitted,
                 System::nanoTime);
         resources.add(transport);
-        transport.admit("ring", List.of(new Endpoint("127.0.0.1", 1), new Endpoint("127.0.0.2", 1)));
         return new Node(self, transport);
     }
 
@@ -149,6 +155,13 @@ class TlsPortTest {
         assertTrue(respondsToHello(server, member, protocol));
         server.transport.admit("ring", List.of(new Endpoint("127.0.0.1", 1)));
         assertFalse(respondsToHello(server, member, protocol));
+    }
+
+    @Test
+    void configuredMembersAreAdmittedBeforeAGroupIsOpen() throws IOException {
+        Node server = listen("127.0.0.1", tls("node0", PortMode.TLS), List.of(new Endpoint("127.0.0.2", 1)));
+        assertTrue(respondsToHello(server, context("node1")));
+        assertFalse(respondsToHello(server, context("node2")));
     }
 
     @Test

@@ -53,6 +53,7 @@ class WireTest {
                         MAX_FRAME_BYTES,
                         RaftTls.NONE,
                         ZoneCompression.forZone("")),
+                List.of(),
                 System::nanoTime);
     }
 
