@@ -51,7 +51,12 @@ final class JRaftGroup implements RaftGroup {
         this.leadership = leadership;
         this.lifecycle = lifecycle;
         this.accumulator = new ProposalAccumulator(
-                options.accumulator(), lifecycle.maxProposalBytes(), this::replicate, leadership::notLeaderException);
+                options.accumulator(),
+                lifecycle.maxProposalBytes(),
+                this::replicate,
+                leadership::notLeaderException,
+                leadership.linger(),
+                leadership.stats().quorum()::start);
         this.membership = new JRaftMembership(this, node, leadership, accumulator, contact);
         this.participation = participation;
         this.contact = contact;

@@ -40,6 +40,16 @@ final class LeadershipState {
         return applier.featureLevel();
     }
 
+    Linger linger() {
+        return applier;
+    }
+
+    /** Returns whether this node has accepted proposals that are not applied yet. */
+    boolean hasPendingProposals() {
+        ProposalAccumulator proposals = accumulator;
+        return proposals != null && proposals.pendingBytes() > 0;
+    }
+
     RaftPeer self() {
         return self;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An exception from any method stops the group on this node, so an entry is never skipped.
  */
-public interface LogApplier {
+public interface LogApplier extends Linger {
 
     /**
      * Returns the last index whose effects are durable enough to restart from, or 0 if there is none. It is called

@@ -92,7 +92,10 @@ final class LogStateMachine extends StateMachineAdapter {
             throw e;
         }
         run.forEach(done -> done.run(Status.OK()));
-        notices.committed(lastIndex);
+        // The next entry carries the commit index to the followers, and the last entry of a burst gets a notice.
+        if (!applier.isSaturated() || !leadership.hasPendingProposals()) {
+            notices.committed(lastIndex);
+        }
     }
 
     /**

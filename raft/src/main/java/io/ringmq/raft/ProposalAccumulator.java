@@ -14,16 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches proposals into log entries without a timer. While fewer than {@code maxInFlightBatches} entries are in
+ * Batches proposals into log entries. While fewer than {@code maxInFlightBatches} entries are in
  * flight, a batch is flushed by the executor of its first proposal: either immediately, or once an event loop has
  * submitted everything it has read. Otherwise proposals join the open batch, which is flushed as soon as an entry
- * completes. Batches therefore grow with the load, and an idle group adds no delay.
+ * completes. Batches therefore grow with the load, and an idle group adds no delay. While the node is saturated, only
+ * full batches overlap with an earlier entry, and a partial batch {@linkplain Linger lingers} after it.
  *
  * <p>The limits are {@code maxInFlightBatches} entries in flight, {@code maxBatchBytes} per entry and {@code
  * maxPendingBytes} in total. A single larger proposal may exceed either byte limit. Proposals beyond the total are
@@ -46,6 +48,8 @@ final class ProposalAccumulator {
     private final Proposer proposer;
     private final Supplier<ProposalException> notLeaderError;
 
+    private final Linger linger;
+    private final LongSupplier nanoClock;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<ProposalBatch> sealed = new ArrayDeque<>();
     private final Set<ProposalBatch> inFlight = new HashSet<>();
@@ -64,12 +68,17 @@ final class ProposalAccumulator {
      *
      * @param maxProposalBytes the largest encoded size of a single proposal, which is what one log entry can hold
      * @param notLeaderError creates the exception for proposals that are made while this node is not the leader
+     * @param nanoClock the clock of {@link ProposalBatch#proposedNanos}
      */
     ProposalAccumulator(
             AccumulatorOptions options,
             int maxProposalBytes,
             Proposer proposer,
-            Supplier<ProposalException> notLeaderError) {
+            Supplier<ProposalException> notLeaderError,
+            Linger linger,
+            LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+        this.linger = linger;
         this.options = options;
         this.maxProposalBytes = maxProposalBytes;
         this.maxBatchBytes = Math.min(options.maxBatchBytes(), maxProposalBytes);
@@ -230,7 +239,8 @@ final class ProposalAccumulator {
     }
 
     private boolean canPropose() {
-        return pauses.isEmpty() && inFlight.size() < options.maxInFlightBatches();
+        int limit = sealed.isEmpty() && linger.isSaturated() ? 1 : options.maxInFlightBatches();
+        return pauses.isEmpty() && inFlight.size() < limit;
     }
 
     private ProposalBatch batchFor(int sizeBytes) {
@@ -272,6 +282,10 @@ final class ProposalAccumulator {
         try {
             if (inFlight.remove(batch)) {
                 pendingBytes -= batch.sizeBytes();
+                if (!flushScheduled && inFlight.isEmpty() && sealed.isEmpty() && linger.isSaturated()) {
+                    flushScheduled = true;
+                    linger.flushLater(nanoClock.getAsLong() - batch.proposedNanos(), this::flush);
+                }
                 proposeReady();
                 reportDrained();
             }

@@ -31,6 +31,8 @@ class ProposalAccumulatorTest {
 
     private final List<ProposalBatch> proposed = new ArrayList<>();
     private final List<Long> terms = new ArrayList<>();
+    private final List<Runnable> laterFlushes = new ArrayList<>();
+    private boolean isSaturated;
     private final ProposalAccumulator accumulator = new ProposalAccumulator(
             OPTIONS,
             MAX_PROPOSAL_BYTES,
@@ -38,7 +40,19 @@ class ProposalAccumulatorTest {
                 proposed.add(batch);
                 terms.add(term);
             },
-            () -> new NotLeaderException("g", null));
+            () -> new NotLeaderException("g", null),
+            new Linger() {
+                @Override
+                public boolean isSaturated() {
+                    return isSaturated;
+                }
+
+                @Override
+                public void flushLater(long entryNanos, Runnable flush) {
+                    laterFlushes.add(flush);
+                }
+            },
+            () -> 0);
 
     private Outcome propose(String... texts) {
         return propose(Runnable::run, texts);
@@ -56,6 +70,27 @@ class ProposalAccumulatorTest {
 
     private static List<String> texts(ProposalBatch batch) {
         return TextRecord.texts(batch.body());
+    }
+
+    @Test
+    void onASaturatedNodePartialBatchesLingerAndFullOnesDoNot() {
+        isSaturated = true;
+        accumulator.start(7);
+        propose("a");
+        propose("b");
+        propose("c");
+        assertEquals(1, proposed.size());
+        closure(0).run(Status.OK());
+        propose("d");
+        assertEquals(1, proposed.size());
+        laterFlushes.remove(0).run();
+        assertEquals(List.of("b", "c", "d"), texts(proposed.get(1)));
+
+        propose("x".repeat(600));
+        assertEquals(2, proposed.size());
+        propose("y".repeat(600));
+        assertEquals(3, proposed.size());
+        assertEquals(List.of("x".repeat(600)), texts(proposed.get(2)));
     }
 
     @Test

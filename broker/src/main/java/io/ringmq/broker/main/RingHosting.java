@@ -13,6 +13,7 @@ import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.ServedRing;
 import io.ringmq.broker.runtime.RingRuntime;
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.LogApplier;
 import io.ringmq.raft.RaftGroup;
@@ -43,6 +44,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Opens the rings of a node. */
 final class RingHosting {
@@ -57,6 +59,7 @@ final class RingHosting {
     private final RaftHost host;
     private final EventLoops loops;
     private final BrokerProcess.Services services;
+    private final CpuLoad cpuLoad = new CpuLoad();
 
     RingHosting(
             BrokerConfig config, DataDirectory data, RaftHost host, EventLoops loops, BrokerProcess.Services services) {
@@ -239,15 +242,17 @@ final class RingHosting {
     private RingRuntime runtime(RingEndpoint endpoint, DutyPool executor, Workers workers, Closer resources)
             throws IOException {
         Clock clock = Clock.systemUTC();
+        LongSupplier uptimeMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         Random random = new Random();
         InetAddress address = InetAddress.getByName(config.network().advertisedAddress());
         return new RingRuntime(
                 clock,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                uptimeMs,
                 services.timer(),
                 executor,
                 (origin, cost, step) ->
                         workers.resume(origin, cost, () -> BackgroundTasks.runGuarded("a step of a request", step)),
+                new Moderation(Moderation.Limits.of(config.raft().maxBatchDelayMs()), cpuLoad, uptimeMs),
                 random,
                 new UniqueMessageIds(address, ProcessHandle.current().pid(), clock, random),
                 services.space(),

@@ -1,5 +1,6 @@
 package io.ringmq.simulation;
 
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.simulation.check.BackupsComplete;
 import io.ringmq.simulation.check.BackupsRestore;
 import io.ringmq.simulation.check.BudgetsAndKeys;
@@ -133,6 +134,9 @@ record Catalog(
     private static Map<String, Fault> allFaults() {
         Map<String, Fault> faults = new TreeMap<>();
         faults.put("bucket", new BucketFaults());
+        faults.put(
+                "busy-processors",
+                Fault.setting((settings, random) -> settings.moderation = new Moderation.Limits(30, 0, 0)));
         faults.put("change-group", ManagedGroup::change);
         faults.put("change-topic", ManagedTopic::change);
         faults.put("closed-ring", ClosedRing::inject);

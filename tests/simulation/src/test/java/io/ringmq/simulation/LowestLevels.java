@@ -11,6 +11,7 @@ import java.util.Set;
 final class LowestLevels {
     private static final Set<String> LEVEL_1 = Set.of(
             "bucket",
+            "busy-processors",
             "copy",
             "crash",
             "crash-all",

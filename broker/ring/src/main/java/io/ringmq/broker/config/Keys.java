@@ -271,7 +271,8 @@ final class Keys {
             2,
             1,
             64,
-            "Maximum Raft entries in flight per ring. At the limit, new requests are batched into the next entry.");
+            "Maximum Raft entries in flight per ring. At the limit, new requests are batched into the next entry."
+                    + " Unless this key is set, a node with saturated processors [waits for larger batches](../adr/0054-a-saturated-node-works-in-batches.md).");
     static final SettingKey<Optional<Long>> MAX_PENDING_BYTES = SettingKey.memory(
             "maxPendingBytes",
             8L << 20,

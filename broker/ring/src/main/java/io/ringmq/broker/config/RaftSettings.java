@@ -11,6 +11,7 @@ import io.ringmq.server.settings.Settings;
  * @param heartbeatsPerElectionTimeout heartbeats within one election timeout
  * @param maxBatchBytes the maximum size of one batch of requests
  * @param maxBatchesInFlight batches in flight per ring
+ * @param maxBatchDelayMs the longest wait for a larger batch on a saturated node; 0 if batching is tuned by hand
  * @param compressBetweenZones whether connections to nodes in other zones are compressed
  */
 public record RaftSettings(
@@ -20,7 +21,10 @@ public record RaftSettings(
         int heartbeatsPerElectionTimeout,
         int maxBatchBytes,
         int maxBatchesInFlight,
+        int maxBatchDelayMs,
         boolean compressBetweenZones) {
+
+    private static final int MAX_BATCH_DELAY_MS = 30;
 
     static RaftSettings of(Settings values) {
         int timeoutMs = values.get(Keys.ELECTION_TIMEOUT_MS);
@@ -32,6 +36,7 @@ public record RaftSettings(
                 values.get(Keys.HEARTBEATS_PER_TIMEOUT),
                 Math.toIntExact(values.get(Keys.MAX_BATCH_BYTES)),
                 values.get(Keys.MAX_BATCHES_IN_FLIGHT),
+                values.isGiven(Keys.MAX_BATCHES_IN_FLIGHT) ? 0 : MAX_BATCH_DELAY_MS,
                 values.get(Keys.COMPRESS_BETWEEN_ZONES));
     }
 }

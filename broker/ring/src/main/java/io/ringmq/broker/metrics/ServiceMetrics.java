@@ -13,6 +13,7 @@ import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.timer.TimerState;
 import io.ringmq.broker.traffic.TrafficStats;
 import io.ringmq.broker.traffic.TrafficStats.Flow;
@@ -45,6 +46,7 @@ public final class ServiceMetrics {
     private final Throttle throttle;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final Moderation moderation;
 
     public ServiceMetrics(
             SharedState state,
@@ -57,7 +59,9 @@ public final class ServiceMetrics {
             Budgets budgets,
             Throttle throttle,
             BackupFeature backup,
-            ArchiveFeature archive) {
+            ArchiveFeature archive,
+            Moderation moderation) {
+        this.moderation = moderation;
         this.archive = archive;
         this.backup = backup;
         this.state = state;
@@ -83,6 +87,10 @@ public final class ServiceMetrics {
                 sizes.sum(),
                 1);
         samples.gauge("ringmq_feature_level", "The feature level of the ring.", state.featureLevel());
+        samples.gauge(
+                "ringmq_batch_delay_seconds",
+                "How long responses to consumers may wait for more messages; 0 unless the node is saturated.",
+                moderation.delayMs() / 1e3);
         budgets(samples);
         ArchiveMetrics.collect(samples, archive);
         BackupMetrics.collect(samples, backup.status(), leads);

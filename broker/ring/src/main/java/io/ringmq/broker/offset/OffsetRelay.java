@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +39,15 @@ public final class OffsetRelay {
 
     private static final long TIMEOUT_MS = 1_000;
 
+    /** The interval on a saturated node. Each offset costs a request and a record of its own. */
+    static final long SATURATED_INTERVAL_MS = 1_000;
+
     private final RingLeader leader;
     private final Peers peers;
     private final Timer timer;
     private final OffsetCommits.Bounds bounds;
     private final ToLongFunction<OffsetCommit> epochs;
+    private final BooleanSupplier isSaturated;
     private final AtomicLong dropped = new AtomicLong();
 
     private final Map<OffsetCommits.Target, PendingOffset> pending = new LinkedHashMap<>();
@@ -57,13 +62,16 @@ public final class OffsetRelay {
      *
      * @param bounds how many offsets may be buffered or in flight, and for how long they are buffered
      * @param epochs returns the epoch of an offset that arrives now
+     * @param isSaturated whether the node is short of processor time
      */
     public OffsetRelay(
             RingLeader leader,
             Peers peers,
             Timer timer,
             OffsetCommits.Bounds bounds,
-            ToLongFunction<OffsetCommit> epochs) {
+            ToLongFunction<OffsetCommit> epochs,
+            BooleanSupplier isSaturated) {
+        this.isSaturated = isSaturated;
         this.epochs = epochs;
         this.leader = leader;
         this.peers = peers;
@@ -149,7 +157,8 @@ public final class OffsetRelay {
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
-            timer.after(bounds.intervalMs(), this::onFlushInterval);
+            long minMs = isSaturated.getAsBoolean() ? SATURATED_INTERVAL_MS : 0;
+            timer.after(Math.max(minMs, bounds.intervalMs()), this::onFlushInterval);
         }
     }
 

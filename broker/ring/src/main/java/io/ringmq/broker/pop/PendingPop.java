@@ -7,7 +7,8 @@ import io.ringmq.broker.filter.MessageFilter;
 /**
  * A validated pop that has no outcome yet.
  *
- * @param deadlineMs the end of its wait for messages, by {@link PopClock#monotonicMs}
+ * @param startMs its arrival, by {@link PopClock#monotonicMs}
+ * @param deadlineMs the end of its wait for messages, by the same clock
  * @param turnDeadlineMs the end of its wait for a quota, by the same clock
  * @param hasTurn whether it has just waited for its turn within a quota
  */
@@ -16,10 +17,11 @@ record PendingPop(
         PopRequest request,
         Outcome<PopResult> outcome,
         MessageFilter filter,
+        long startMs,
         long deadlineMs,
         long turnDeadlineMs,
         boolean hasTurn) {
     PendingPop withTurn(boolean isTurn) {
-        return new PendingPop(call, request, outcome, filter, deadlineMs, turnDeadlineMs, isTurn);
+        return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, isTurn);
     }
 }

@@ -90,7 +90,7 @@ public final class PopFeature implements Feature.ArrivalListener {
                 times,
                 revival,
                 replays,
-                runtime.workers());
+                runtime);
         receipts = new ReceiptWire(ring.identity().ringName(), view);
         this.pops = new PopAdmission(checks, filters, service, times, limits, handover);
         acks = new Acknowledgements(proposals, checks, view, service);

@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * behind. Thread-safe.
  */
 final class PopPolling {
+    /** The queue id of a request that arriving messages do not wake. */
+    static final int NO_QUEUE = Integer.MIN_VALUE;
+
     private static final int ANY_QUEUE = PopRequest.ANY_QUEUE;
 
     private final WaitingRequests<GroupTopic, WaitingPop> pops;
@@ -43,7 +46,7 @@ final class PopPolling {
     /** A waiting pop for one queue or for any queue. */
     private record WaitingPop(int queueId, WaitingRequests.Held delegate) implements WaitingRequests.Held {
         boolean accepts(int arrivedIn) {
-            return arrivedIn == ANY_QUEUE || queueId == ANY_QUEUE || queueId == arrivedIn;
+            return queueId != NO_QUEUE && (arrivedIn == ANY_QUEUE || queueId == ANY_QUEUE || queueId == arrivedIn);
         }
 
         @Override
@@ -74,7 +77,7 @@ final class PopPolling {
     /**
      * Holds a request, as {@link WaitingRequests#hold} does.
      *
-     * @param queueId the queue to wait for, or -1 for any
+     * @param queueId the queue to wait for, -1 for any, or {@link #NO_QUEUE}
      */
     boolean hold(String group, String topic, int queueId, long holdMs, Call call, WaitingRequests.Held held) {
         GroupTopic key = new GroupTopic(group, topic);

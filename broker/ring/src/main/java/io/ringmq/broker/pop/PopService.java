@@ -12,6 +12,7 @@ import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.pop.PopResult.Empty;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.quota.Throttle;
+import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.store.record.ProposedRecord;
@@ -66,6 +67,7 @@ final class PopService {
     private final PopSelector selector;
     private final PopReader reader;
     private final PopPolling polling;
+    private final PopLinger linger;
     private final PopClock times;
     private final RevivalScheduler revival;
     private final PopReplays replays;
@@ -87,7 +89,7 @@ final class PopService {
             PopClock times,
             RevivalScheduler revival,
             PopReplays replays,
-            ClientWorkers workers) {
+            RingRuntime runtime) {
         this.proposals = proposals;
         this.rights = rights;
         this.throttle = throttle;
@@ -100,7 +102,8 @@ final class PopService {
         this.times = times;
         this.revival = revival;
         this.replays = replays;
-        this.workers = workers;
+        workers = runtime.workers();
+        linger = new PopLinger(runtime.moderation(), polling);
     }
 
     void serve(PendingPop pop) {
@@ -142,6 +145,10 @@ final class PopService {
         }
         long popTimeMs = popTimeMs(chosen);
         TakeCallback callback = new TakeCallback(pop, chosen, popTimeMs, attemptNumber);
+        if (quotas == null && linger.hold(pop, chosen, maxBytes, resuming(pop))) {
+            callback.release();
+            return;
+        }
         int bytes = chosen.stream().mapToInt(PopSelection::bytes).sum();
         if (!pop.call().reserve(withHandles(pop, bytes))) {
             callback.release();
@@ -322,27 +329,31 @@ final class PopService {
                 request.queueId(),
                 selector.holdMs(queues, pop.deadlineMs()),
                 pop.call(),
-                new WaitingRequests.Held() {
-                    @Override
-                    public void woken() {
-                        runGuarded(pop, () -> resume(pop));
-                    }
-
-                    @Override
-                    public void timedOut() {
-                        runGuarded(pop, () -> resume(pop));
-                    }
-
-                    @Override
-                    public void dropped() {
-                        pop.outcome().done(Empty.TIMED_OUT);
-                    }
-                });
+                resuming(pop));
         if (!held) {
             pop.outcome().refused(FULL);
             return;
         }
         wakeIfMore(request.group(), request.topic(), queues);
+    }
+
+    private WaitingRequests.Held resuming(PendingPop pop) {
+        return new WaitingRequests.Held() {
+            @Override
+            public void woken() {
+                runGuarded(pop, () -> resume(pop));
+            }
+
+            @Override
+            public void timedOut() {
+                runGuarded(pop, () -> resume(pop));
+            }
+
+            @Override
+            public void dropped() {
+                pop.outcome().done(Empty.TIMED_OUT);
+            }
+        };
     }
 
     /**

@@ -88,8 +88,8 @@ public final class PullFeature implements Feature.ArrivalListener {
         standbyQueue = new StandbyQueueResolver(view);
         hint = new ReplicaHint(
                 ring.group(), replicas, forwarder.isBehindOneAddress() ? Long.MAX_VALUE : limits.farBehindBytes());
-        replicas.start(pulls::wakeAll);
-        view.history().onRestore(pulls::wakeAll);
+        replicas.start(pulls.waiting()::wakeAll);
+        view.history().onRestore(pulls.waiting()::wakeAll);
     }
 
     /** Returns the operation that reads a queue, on any node. It reads the log, so it must run on a worker thread. */
@@ -251,7 +251,7 @@ public final class PullFeature implements Feature.ArrivalListener {
 
     @Override
     public void messagesArrived(String topic, int queueId, long maxOffset) {
-        pulls.messagesArrived(new TopicQueue(topic, queueId), maxOffset);
+        pulls.waiting().messagesArrived(new TopicQueue(topic, queueId), maxOffset);
     }
 
     @Override
@@ -276,6 +276,6 @@ public final class PullFeature implements Feature.ArrivalListener {
 
     /** Returns the number of pulls that are currently waiting for messages. */
     public int waiting() {
-        return pulls.waiting();
+        return pulls.waiting().count();
     }
 }

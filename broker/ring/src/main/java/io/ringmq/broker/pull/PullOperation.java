@@ -18,7 +18,6 @@ import io.ringmq.broker.pull.PullResult.NextAction;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.OffsetCommit;
-import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import java.time.Clock;
@@ -36,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *  requested offset                          next action                        next offset
  *  messages that match                       MESSAGES                           after the last one
+ *  a few to the end, on a saturated node     held briefly, and then MESSAGES    after the last one
  *  messages, none matches                    AGAIN                              after the scanned ones
  *  messages, but no memory for the response  held, and then MESSAGES or AGAIN   with AGAIN: unchanged
  *  messages, but over a quota                held, and then MESSAGES or AGAIN   with AGAIN: unchanged
@@ -92,7 +92,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
     private final PullProgress progress;
     private final QueueScanner reader;
     private final PullSettings settings;
-    private final WaitingRequests<TopicQueue, WaitingPull> polling;
+    private final WaitingPulls polling;
     private final Clock clock;
     private final Clock wallClock;
     private final ClientWorkers workers;
@@ -109,7 +109,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         this.progress = progress;
         this.reader = reader;
         this.settings = settings;
-        polling = new WaitingRequests<>(settings.waiting(), runtime.timer(), runtime.workers());
+        polling = new WaitingPulls(settings.waiting(), reader, runtime);
         clock = runtime.monotonicClock();
         wallClock = runtime.clock();
         workers = runtime.workers();
@@ -173,23 +173,13 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         return new Refusal(Reason.FAILED, "the broker failed on this pull: " + cause);
     }
 
-    /** Wakes the pulls that wait for an offset below {@code maxOffset}. */
-    void messagesArrived(TopicQueue queue, long maxOffset) {
-        polling.wake(queue, pull -> pull.fromOffset() < maxOffset);
-    }
-
-    /** Wakes every waiting pull, so that each checks whether it may keep waiting. */
-    void wakeAll() {
-        polling.wakeAll();
-    }
-
     void disconnected(ClientEndpoint client) {
         polling.disconnected(client);
         progress.disconnected(client);
     }
 
-    int waiting() {
-        return polling.waiting();
+    WaitingPulls waiting() {
+        return polling;
     }
 
     /** The state of one pull until it has an outcome. Its tasks run one after another, but on different threads. */
@@ -204,6 +194,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         private boolean hasTriedToCatchUp;
         private boolean endUncertain;
         private boolean hasTurn;
+        private boolean hasLingered;
         private int fetches;
         private long reportSkippedByMs = Long.MAX_VALUE;
 
@@ -321,7 +312,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
                 progress.reached(request, found.nextOffset());
             }
             switch (found.status()) {
-                case FOUND -> reserveAndRespond(found, fromOffset);
+                case FOUND -> lingerOrRespond(found, fromOffset);
                 case NO_MATCH -> respond(NextAction.AGAIN, found);
                 case BELOW_START -> skipOnLeader(NextAction.MOVED, found, fromOffset);
                 case IN_GAP -> skipOnLeader(NextAction.AGAIN, found, fromOffset);
@@ -387,14 +378,12 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
                 return;
             }
             long fromOffset = empty.nextOffset();
-            WaitingPull waiting =
-                    new WaitingPull(fromOffset, () -> runGuarded(() -> attempt(fromOffset)), () -> respondEmpty(empty));
-            if (polling.hold(request.queue(), remainingMs, call, waiting)) {
-                // Since the read, messages may have arrived, or this replica may have stopped serving its zone.
-                messagesArrived(
-                        request.queue(), !redirecting && isRedirecting() ? Long.MAX_VALUE : reader.maxOffset(request));
-            } else {
+            Runnable retry = () -> runGuarded(() -> attempt(fromOffset));
+            if (!polling.hold(call, request, fromOffset, remainingMs, retry, () -> respondEmpty(empty))) {
                 refuseToHold();
+            } else if (!redirecting && isRedirecting()) {
+                // This replica has stopped serving its zone since the read.
+                polling.messagesArrived(request.queue(), Long.MAX_VALUE);
             }
         }
 
@@ -413,6 +402,15 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             respond(
                     endUncertain || empty.nextOffset() > request.offset() ? NextAction.AGAIN : NextAction.NOTHING,
                     empty);
+        }
+
+        private void lingerOrRespond(QueueReadResult found, long fromOffset) {
+            boolean mayLinger = !hasLingered && !hasTurn;
+            hasLingered = true;
+            Runnable retry = () -> runGuarded(() -> attempt(fromOffset));
+            if (!mayLinger || !polling.linger(call, request, found, startMs, holdMs, retry)) {
+                reserveAndRespond(found, fromOffset);
+            }
         }
 
         private void reserveAndRespond(QueueReadResult found, long fromOffset) {

@@ -51,6 +51,15 @@ final class QueueScanner {
         this.traffic = traffic;
     }
 
+    /** Returns the largest response that both the client and this node allow. */
+    PullLimits.ResponseLimits fullResponse(PullRequest request) {
+        PullRequest.Size requested = request.size();
+        PullLimits.ResponseLimits allowed = limits.responseLimits(requested, view.changedSettings());
+        return new PullLimits.ResponseLimits(
+                Math.max(1, Math.min(requested.maxMessages(), allowed.maxMessages())),
+                Math.min(requested.maxBytes(), allowed.maxBytes()));
+    }
+
     /** Returns the current end of the queue. */
     long maxOffset(PullRequest request) {
         return view.maxOffset(request.topic(), request.queueId());
@@ -181,11 +190,10 @@ final class QueueScanner {
         private boolean full;
 
         Selection(PullRequest request, MessageFilter filter, long fromOffset, int limitBytes) {
-            PullRequest.Size requested = request.size();
             this.filter = filter;
-            PullLimits.ResponseLimits responseLimits = limits.responseLimits(requested, view.changedSettings());
-            maxMessages = Math.max(1, Math.min(requested.maxMessages(), responseLimits.maxMessages()));
-            maxBytes = Math.min(Math.min(limitBytes, responseLimits.maxBytes()), requested.maxBytes());
+            PullLimits.ResponseLimits full = fullResponse(request);
+            maxMessages = full.maxMessages();
+            maxBytes = Math.min(limitBytes, full.maxBytes());
             nextOffset = fromOffset;
         }
 

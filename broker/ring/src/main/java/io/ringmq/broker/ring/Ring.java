@@ -128,7 +128,7 @@ public final class Ring implements AutoCloseable {
         RingApplier applier = new RingApplier(settings.identity().ringName(), store, guard);
         RaftGroup group = openGroup.apply(applier);
         Ring ring = new Ring(group, applier, settings, runtime, admin, restored);
-        applier.attach(ring);
+        applier.attach(ring, runtime);
         ring.incarnations.settle();
         ring.readiness.readVoters();
         if (group.isLeader()) {

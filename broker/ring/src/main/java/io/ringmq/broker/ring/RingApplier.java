@@ -1,5 +1,6 @@
 package io.ringmq.broker.ring;
 
+import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.raft.LogApplier;
@@ -24,6 +25,7 @@ final class RingApplier implements LogApplier {
     private final EntryGuard guard;
     private final RingParts parts;
     private volatile @Nullable Ring ring;
+    private volatile @Nullable RingRuntime runtime;
     private volatile ApplyListener listener = ApplyListener.NONE;
 
     RingApplier(String ringName, StateStore store) {
@@ -46,7 +48,8 @@ final class RingApplier implements LogApplier {
         return store.freeze();
     }
 
-    void attach(Ring attached) {
+    void attach(Ring attached, RingRuntime itsRuntime) {
+        runtime = itsRuntime;
         listener = attached.applied();
         ring = attached;
     }
@@ -64,6 +67,27 @@ final class RingApplier implements LogApplier {
     @Override
     public void apply(CommittedEntry entry, RecordResults results) {
         guard.apply(parts.fold(), entry, results);
+        RingRuntime current = runtime;
+        if (current != null) {
+            current.moderation().applied(entry.recordCount());
+        }
+    }
+
+    @Override
+    public boolean isSaturated() {
+        RingRuntime current = runtime;
+        return current != null && current.moderation().isSaturated();
+    }
+
+    @Override
+    public void flushLater(long entryNanos, Runnable flush) {
+        RingRuntime current = runtime;
+        long pauseMs = current == null ? 0 : current.moderation().pauseMs(entryNanos);
+        if (current == null || pauseMs == 0) {
+            flush.run();
+        } else {
+            current.timer().after(pauseMs, flush);
+        }
     }
 
     @Override

@@ -186,7 +186,12 @@ final class RingFeatures {
         RestoredPositions restored =
                 new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting);
         OffsetRelay relay = new OffsetRelay(
-                leader, toLeader, runtime.timer(), settings.offsets(), new CommitEpochs(view, restored));
+                leader,
+                toLeader,
+                runtime.timer(),
+                settings.offsets(),
+                new CommitEpochs(view, restored),
+                runtime.moderation()::isSaturated);
         return new OffsetCommits(proposals, view, restored, topics, relay, runtime.timer());
     }
 
@@ -438,6 +443,7 @@ final class RingFeatures {
                 budgets(),
                 ring.throttle(),
                 backup,
-                archive);
+                archive,
+                runtime.moderation());
     }
 }

@@ -5,6 +5,7 @@ import io.ringmq.broker.budget.WriteGate;
 import io.ringmq.broker.call.ClientWorkers;
 import io.ringmq.broker.cluster.Nameservers;
 import io.ringmq.broker.cluster.Peers;
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.time.MonotonicClock;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.message.UniqueMessageIds;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param executor runs the duties of the leader and the node, such as timers, expiry and revivals, off the Raft and
  *     network threads. It must not reject tasks. Never use it for a client's request, which would bypass the scheduler
  * @param workers run the later steps of clients' requests
+ * @param moderation decides how long work may wait for a larger batch; each ring has its own
  * @param random chooses queues
  * @param uniqueIds generates ids for messages whose client set none
  * @param gate decides whether this node accepts writes
@@ -37,6 +39,7 @@ public record RingRuntime(
         Timer timer,
         Executor executor,
         ClientWorkers workers,
+        Moderation moderation,
         RandomGenerator random,
         UniqueMessageIds uniqueIds,
         WriteGate gate,

@@ -72,6 +72,14 @@ class BrokerConfigTest {
     }
 
     @Test
+    void aLimitOfBatchesThatIsSetTurnsOffTheDelayUnderLoad() {
+        Map<String, String> texts = minimal();
+        assertEquals(30, BrokerConfig.of("test", texts).raft().maxBatchDelayMs());
+        texts.put("maxBatchesInFlight", "2");
+        assertEquals(0, BrokerConfig.of("test", texts).raft().maxBatchDelayMs());
+    }
+
+    @Test
     void rejectsANodeMissingFromMembers() {
         Map<String, String> texts = minimal();
         texts.put("nodeId", "n9");

@@ -29,8 +29,9 @@ class OffsetRelayTest {
     private final ManualTimer timer = new ManualTimer(1_000);
     private final List<Forwarded> passed = new ArrayList<>();
     private @Nullable String address = "10.0.0.1:10911";
-    private final OffsetRelay relay =
-            new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 2), commit -> 0);
+    private boolean isSaturated;
+    private final OffsetRelay relay = new OffsetRelay(
+            new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 2), commit -> 0, () -> isSaturated);
 
     private final class Leader implements RingLeader {
         @Override
@@ -78,6 +79,21 @@ class OffsetRelayTest {
         respond(0, ResponseCode.SUCCESS);
         assertEquals(0, timer.pending());
         assertEquals(0, relay.dropped());
+    }
+
+    @Test
+    void aSaturatedFollowerForwardsLessOftenButFlushesAtOnce() {
+        isSaturated = true;
+        relay.add(commit(0, 5));
+        timer.advance(OffsetRelay.SATURATED_INTERVAL_MS - 1);
+        relay.add(commit(0, 7));
+        assertEquals(0, passed.size());
+        timer.advance(1);
+        assertEquals(7, passed.get(0).offset());
+
+        relay.add(commit(1, 9));
+        var unused = relay.flush();
+        assertEquals(9, passed.get(1).offset());
     }
 
     @Test
@@ -174,8 +190,8 @@ class OffsetRelayTest {
     }
 
     private OffsetRelay buffered(int queues) {
-        OffsetRelay wide =
-                new OffsetRelay(new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000), commit -> 0);
+        OffsetRelay wide = new OffsetRelay(
+                new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000), commit -> 0, () -> false);
         for (int queue = 0; queue < queues; queue++) {
             wide.add(commit(queue, queue));
         }

@@ -19,6 +19,7 @@ import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.transaction.TransactionSettings;
 import io.ringmq.broker.twin.FakeConnection;
@@ -87,11 +88,10 @@ public final class TestRing implements AutoCloseable {
     public final FakeConnection connection = new FakeConnection(50_001);
     public final FakeNameservers nameservers = new FakeNameservers();
     public final FakeNode node = new FakeNode();
-    /** The other nodes, which are unreachable unless the test connects them. */
-
     /** Receives the origin that is charged for each later step of a request. */
     public Consumer<Origin> onResume = origin -> {};
 
+    /** The other nodes, which are unreachable unless the test connects them. */
     public Peers peers = (address, request, timeoutMs) ->
             CompletableFuture.failedFuture(new ConnectionFailedException("no network to " + address));
     /** The amount by which the wall clock has been set forward. */
@@ -102,6 +102,8 @@ public final class TestRing implements AutoCloseable {
     public long heapBytes = 1L << 30;
     /** The ring's share of the node's disk. */
     public long diskBytes = 100L << 30;
+    /** The load of the processors. It takes effect with the first entry after a pause of a quarter second. */
+    public double cpuLoad;
     /** The reason why writes are refused, or null if they are accepted. */
     public @Nullable String closedBecause;
 
@@ -229,6 +231,7 @@ public final class TestRing implements AutoCloseable {
                     onResume.accept(origin);
                     worker.execute(step);
                 },
+                new Moderation(new Moderation.Limits(30, 0, 0), () -> cpuLoad, timer::millis),
                 new Random(1),
                 ids,
                 new Gate(),

@@ -1,6 +1,7 @@
 package io.ringmq.simulation.cluster;
 
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.time.Moderation;
 
 /** What the workloads and faults of a plan decide before the cluster starts. Each field begins with its default. */
 public final class ClusterSettings {
@@ -31,6 +32,9 @@ public final class ClusterSettings {
 
     /** Whether forced cleaning deletes log that has not been uploaded. */
     public boolean backupAllowsGaps;
+
+    /** When rings work in larger batches. The simulated processors always count as saturated. */
+    public Moderation.Limits moderation = Moderation.Limits.of(0);
 
     /** The highest feature level of the release with which the nodes start. */
     public int featureLevel = FeatureLevel.LATEST;

@@ -19,6 +19,7 @@ import io.ringmq.broker.ring.RingSettings;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.transaction.TransactionSettings;
 import io.ringmq.raft.LogApplier;
@@ -47,6 +48,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -291,12 +293,14 @@ public final class Replica {
         ClientTransport transport =
                 cluster.network.transport(started, handlers.build(), toNameserver, UnaryOperator.identity());
         long originMs = cluster.scheduler.millis() - cluster.random.nextInt(1 << 30);
+        LongSupplier uptimeMs = () -> cluster.scheduler.millis() - originMs;
         return new RingRuntime(
                 node.clock,
-                () -> cluster.scheduler.millis() - originMs,
+                uptimeMs,
                 started,
                 started.duties,
                 started.workers,
+                new Moderation(cluster.settings.moderation, () -> 1, uptimeMs),
                 cluster.random,
                 new UniqueMessageIds(InetAddress.getLoopbackAddress(), port, node.clock, cluster.random),
                 resources,

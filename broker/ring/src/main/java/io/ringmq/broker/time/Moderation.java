@@ -1,0 +1,116 @@
+package io.ringmq.broker.time;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides how long a replica may delay work in order to do it in larger batches, as a network card moderates its
+ * interrupts. There is a delay only while the ring is busy and the node's processors are saturated. Requests then wait
+ * for a processor anyway, and larger batches shorten that wait. Thread-safe, except for {@link #applied}.
+ */
+public final class Moderation {
+    /** The period over which entries are counted. A decision expires after two periods without an entry. */
+    static final long WINDOW_MS = 250;
+
+    /** The delay grows from 0 to its maximum between these shares of the processors' time. */
+    static final double LOW_LOAD = 0.7;
+
+    static final double HIGH_LOAD = 0.85;
+
+    /** A response of this size is worth its request. */
+    private static final int FULL_RESPONSE_BYTES = 64 << 10;
+
+    private final Limits limits;
+    private final DoubleSupplier cpuLoad;
+    private final LongSupplier uptimeMs;
+
+    private int entries;
+    private long records;
+    private volatile long windowStartMs;
+    private volatile int delayMs;
+
+    /**
+     * The longest delay, and the traffic at which a ring counts as busy.
+     *
+     * @param minEntries the log entries in a window
+     * @param minRecords the average number of records in an entry. Entries hold several records only if proposals had
+     *     to wait for earlier entries
+     */
+    public record Limits(int maxDelayMs, int minEntries, int minRecords) {
+        public static Limits of(int maxDelayMs) {
+            return new Limits(maxDelayMs, 4, 4);
+        }
+    }
+
+    /**
+     * Creates the moderation of one replica.
+     *
+     * @param cpuLoad returns the busy share of the node's processors, from 0 to 1. It is called only for a busy ring
+     */
+    public Moderation(Limits limits, DoubleSupplier cpuLoad, LongSupplier uptimeMs) {
+        this.limits = limits;
+        this.cpuLoad = cpuLoad;
+        this.uptimeMs = uptimeMs;
+        windowStartMs = uptimeMs.getAsLong();
+    }
+
+    /** Counts a log entry. Only the apply thread calls this. */
+    public void applied(int recordCount) {
+        entries++;
+        records += recordCount;
+        long nowMs = uptimeMs.getAsLong();
+        long elapsedMs = nowMs - windowStartMs;
+        if (elapsedMs < WINDOW_MS) {
+            return;
+        }
+        boolean isBusy =
+                entries >= limits.minEntries * (elapsedMs / WINDOW_MS) && records >= (long) entries * limits.minRecords;
+        delayMs = isBusy && limits.maxDelayMs > 0 ? delayMsAt(cpuLoad.getAsDouble()) : 0;
+        windowStartMs = nowMs;
+        entries = 0;
+        records = 0;
+    }
+
+    private int delayMsAt(double load) {
+        double share = (load - LOW_LOAD) / (HIGH_LOAD - LOW_LOAD);
+        return (int) Math.round(limits.maxDelayMs * Math.max(0, Math.min(1, share)));
+    }
+
+    /** Returns the current delay, which is 0 unless the node is saturated. */
+    public int delayMs() {
+        int decidedMs = delayMs;
+        return decidedMs > 0 && uptimeMs.getAsLong() - windowStartMs < 2 * WINDOW_MS ? decidedMs : 0;
+    }
+
+    public boolean isSaturated() {
+        return delayMs() > 0;
+    }
+
+    /** Returns the pause between two partial log entries: half of the time that the first took, or of the delay. */
+    public long pauseMs(long entryNanos) {
+        return Math.min(delayMs(), TimeUnit.NANOSECONDS.toMillis(entryNanos)) / 2;
+    }
+
+    /**
+     * Returns how much longer a long poll may wait for further messages; 0 or less if it must not.
+     *
+     * @param startMs the uptime at which the request arrived
+     * @param holdMs how long the client is willing to wait
+     */
+    public long remainingMs(long startMs, long holdMs) {
+        return startMs + Math.min(holdMs, delayMs()) - uptimeMs.getAsLong();
+    }
+
+    /**
+     * Returns how many further messages would fill a response, or 0 if it should not wait for them. A lone message
+     * waits for nothing.
+     */
+    public static int missing(int messages, int bytes, int maxMessages, int maxBytes) {
+        if (messages <= 1) {
+            return 0;
+        }
+        int fitting = (Math.min(maxBytes, FULL_RESPONSE_BYTES) - bytes) / Math.max(1, bytes / messages);
+        return Math.max(0, Math.min(maxMessages - messages, fitting));
+    }
+}
