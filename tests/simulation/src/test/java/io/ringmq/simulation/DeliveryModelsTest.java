@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.simulation.model.ClockModel;
+import io.ringmq.simulation.model.Deletions;
 import io.ringmq.simulation.model.GroupModel;
 import io.ringmq.simulation.model.OrderModel;
 import io.ringmq.simulation.model.PopModel;
@@ -17,6 +18,7 @@ import io.ringmq.simulation.model.TimerModel.Kind;
 import io.ringmq.simulation.model.TransactionModel;
 import io.ringmq.simulation.model.TransactionModel.End;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Feeds the models wrong histories, and histories that the guarantees allow as exceptions. */
@@ -210,6 +212,17 @@ class DeliveryModelsTest {
         assertFinds(groups.missing(queues, retention));
         group.rejected(toEnd);
         assertFinds(groups.missing(queues, retention), "since its reset");
+    }
+
+    @Test
+    void onlyRetentionMayTakeADeadLetterBeforeItsTopicExpires() {
+        append(QUEUE, 0, "a", "b");
+        append(DEAD, 1, "a", "b");
+        retention.deleted(new RetentionModel.Deleted(DEAD, 1, 0, "a", Map.of()));
+        Deletions.Deletion expiry = new Deletions.Deletion(DEAD.topic(), DEAD.ring(), 2, 3);
+        groups.keepDeadLetters(expiry, queues, retention);
+        queues.deleted(expiry);
+        assertFinds(groups.missing(queues, retention), "text=b");
     }
 
     @Test

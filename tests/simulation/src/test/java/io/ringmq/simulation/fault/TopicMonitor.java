@@ -12,6 +12,7 @@ import io.ringmq.simulation.model.MessageModel;
 import io.ringmq.simulation.model.OrderModel;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
+import io.ringmq.simulation.model.RetentionModel;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -78,7 +79,11 @@ public final class TopicMonitor {
         if (id != ABSENT) {
             everDeleted = true;
             Deletions.Deletion deletion = new Deletions.Deletion(topic, ring.name, observedMs, nowMs);
-            simulation.model(QueueModel.class).deleted(deletion);
+            QueueModel queues = simulation.model(QueueModel.class);
+            simulation
+                    .model(GroupModel.class)
+                    .keepDeadLetters(deletion, queues, simulation.model(RetentionModel.class));
+            queues.deleted(deletion);
             simulation.model(GroupModel.class).deleted(deletion);
             simulation.model(OrderModel.class).deleted(topic);
             simulation.model(MessageModel.class).deleted(topic);

@@ -158,6 +158,23 @@ public final class GroupModel implements Restores.Listener {
         }
     }
 
+    /**
+     * Counts the dead letters that retention has deleted as finished, before the queues forget them with their topic. That
+     * topic expires with its group once it is empty.
+     */
+    public void keepDeadLetters(Deletions.Deletion deletion, QueueModel queues, RetentionModel retention) {
+        for (Group group : groups) {
+            if (group.deadLetterTopic().equals(deletion.topic())) {
+                queues.messages(deletion.topic()).stream()
+                        .filter(dead -> dead.queue().ring().equals(deletion.ring())
+                                && retention
+                                        .textsAt(dead.queue(), dead.offset())
+                                        .contains(dead.text()))
+                        .forEach(dead -> group.consumed(dead.text(), dead.seenMs()));
+            }
+        }
+    }
+
     public List<Group> groups() {
         return groups;
     }
