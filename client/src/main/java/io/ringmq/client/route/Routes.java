@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A cache of routes, and of the leaders learned from replicas. Thread-safe.
  *
  * <p>A follower names its leader in a redirect. That information is fresher than a nameserver's route, and is used
- * until the address fails.
+ * until the address fails, or {@link #refreshAll} finds another leader.
  */
 @Internal
 public final class Routes {
@@ -91,9 +91,18 @@ public final class Routes {
         }
     }
 
-    /** Refreshes all cached routes. A failed lookup leaves its route unchanged. */
+    /**
+     * Refreshes all cached routes. A failed lookup leaves its route unchanged. A learned leader that a new route does
+     * not confirm is removed, because a former leader goes on serving reads without a redirect.
+     */
     public void refreshAll() {
-        known().forEach(routing -> refresh(routing.topic()));
+        known().forEach(routing -> refresh(routing.topic()).thenAccept(this::forgetOtherLeaders));
+    }
+
+    private void forgetOtherLeaders(TopicRouting routing) {
+        routing.replicas()
+                .forEach((brokerName, replicas) -> leaders.computeIfPresent(
+                        brokerName, (name, learned) -> replicas.indexOf(learned) == 0 ? learned : null));
     }
 
     /**

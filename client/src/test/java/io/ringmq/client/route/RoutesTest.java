@@ -57,6 +57,23 @@ class RoutesTest {
         assertNull(routes.learnedLeader("r0"));
     }
 
+    /** A follower serves pulls, so a consumer might never find out that its leader has changed. */
+    @Test
+    void thePeriodicRefreshEndsALearnedLeaderThatTheRouteDoesNotName() {
+        routes.learnLeader("r0", "b:1");
+        routes.get("T");
+        lookups.get(0).complete(routing("a:1"));
+        routes.refreshAll();
+        lookups.get(1).complete(routing("b:1"));
+        routes.refreshAll();
+        lookups.get(2).completeExceptionally(new ClientException("down", null));
+        assertEquals("b:1", routes.learnedLeader("r0"));
+
+        routes.refreshAll();
+        lookups.get(3).complete(routing("a:1"));
+        assertNull(routes.learnedLeader("r0"));
+    }
+
     @Test
     void routesAreBounded() {
         for (int i = 0; i <= Routes.MAX_TOPICS; i++) {
