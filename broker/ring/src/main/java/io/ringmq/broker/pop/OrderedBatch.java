@@ -88,7 +88,7 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
         return message.deliveries + (belongsTo(nextAttemptId) ? 0 : 1);
     }
 
-    private boolean belongsTo(String otherAttemptId) {
+    boolean belongsTo(String otherAttemptId) {
         return !attemptId.isEmpty() && attemptId.equals(otherAttemptId);
     }
 

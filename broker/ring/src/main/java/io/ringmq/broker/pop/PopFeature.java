@@ -76,7 +76,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         checks = new PopChecks(view, topics);
         PopSelector selector = new PopSelector(view, pops, stored, ring.group().log()::endOffset, limits, times);
         PopReader reader = new PopReader(stored, ring.traffic());
-        PopReplays replays = new PopReplays(proposals, pops, view, reader, polling, runtime.uptimeMs());
+        PopReplays replays = new PopReplays(proposals, pops, view, reader, polling, times);
         PopService service = new PopService(
                 proposals,
                 ring.rights(),

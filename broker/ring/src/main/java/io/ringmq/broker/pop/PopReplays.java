@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ final class PopReplays {
     private final RingView view;
     private final PopReader reader;
     private final PopPolling polling;
-    private final LongSupplier uptimeMs;
+    private final PopClock times;
 
     private final OutageTracker outages;
 
@@ -46,19 +45,14 @@ final class PopReplays {
     private volatile Map<Holder, List<HeldBatch>> overdue = Map.of();
 
     PopReplays(
-            Proposals proposals,
-            PopState pops,
-            RingView view,
-            PopReader reader,
-            PopPolling polling,
-            LongSupplier uptimeMs) {
+            Proposals proposals, PopState pops, RingView view, PopReader reader, PopPolling polling, PopClock times) {
         this.proposals = proposals;
         this.pops = pops;
         this.view = view;
         this.reader = reader;
         this.polling = polling;
-        this.uptimeMs = uptimeMs;
-        outages = new OutageTracker(uptimeMs.getAsLong());
+        this.times = times;
+        outages = new OutageTracker(times.monotonicMs());
     }
 
     BatchHolders holders() {
@@ -71,7 +65,7 @@ final class PopReplays {
 
     /** Returns a time that excludes leaderless periods, in which consumers can neither renew nor acknowledge. */
     private long nowMs() {
-        return outages.withLeaderMs(uptimeMs.getAsLong());
+        return outages.withLeaderMs(times.monotonicMs());
     }
 
     /**
@@ -121,16 +115,17 @@ final class PopReplays {
     }
 
     /**
-     * Responds to a pop with one batch that is overdue for its holder, regardless of how many messages the pop
-     * requests.
+     * Responds to a pop with the batch of its own attempt, or with one that is overdue for its holder, regardless of how
+     * many messages the pop requests.
      *
      * @param onWorker runs a task of the pop that reads the log
      * @param otherwise continues the pop if the batch turns out to be gone
-     * @return false if no batch is overdue, in which case nothing was done
+     * @return false if there is no such batch, in which case nothing was done
      */
     boolean serve(PendingPop pop, Consumer<Runnable> onWorker, Runnable otherwise) {
-        HeldBatch held = claim(pop.request());
-        List<Long> offsets = held == null ? List.of() : unconfirmedOffsets(held.batch(), held.inOrder());
+        HeldBatch repeated = repeatedBy(pop.request());
+        HeldBatch held = repeated == null ? claim(pop.request()) : repeated;
+        List<Long> offsets = held == null ? List.of() : offsets(held);
         if (held == null || offsets.isEmpty()) {
             return false;
         }
@@ -153,6 +148,47 @@ final class PopReplays {
                                 : otherwise));
         proposals.propose(records(pop.request().holder(), held, offsets, selection), replaying);
         return true;
+    }
+
+    /**
+     * Returns the time until a pop may get the batch of its own attempt, or 0 if it need not wait. The node of the first
+     * call releases a young batch if it cannot respond; see {@link Renewal#mayBeReplayed}.
+     */
+    long untilRepeatMs(PopRequest request) {
+        OrderedBatch ordered = ofAttempt(request);
+        return ordered == null ? 0 : untilRepeatMs(queueOf(request), ordered);
+    }
+
+    private long untilRepeatMs(GroupQueue queue, OrderedBatch ordered) {
+        return Math.max(0, ordered.startMs() + Renewal.AFTER_ELECTION_MS - times.nowMs(queue, ordered));
+    }
+
+    /**
+     * Returns the batch that a pop repeats. It keeps its receipts, because this pop may be a delayed call that the
+     * consumer has given up, and the other call may have delivered them.
+     */
+    private @Nullable HeldBatch repeatedBy(PopRequest request) {
+        OrderedBatch ordered = ofAttempt(request);
+        if (ordered == null || untilRepeatMs(queueOf(request), ordered) > 0) {
+            return null;
+        }
+        boolean isRenewed = ordered.inFlightFor(Renewal.UNCONFIRMED_MS).isEmpty();
+        long invisibleMs = isRenewed ? Renewal.MAX_INVISIBLE_MS : Renewal.UNCONFIRMED_MS;
+        PopBatch batch = new PopBatch(queueOf(request), ordered.firstInFlight(), ordered.popTimeMs());
+        return ordered.inFlightFor(invisibleMs).isEmpty() ? null : new HeldBatch(batch, true, invisibleMs);
+    }
+
+    private @Nullable OrderedBatch ofAttempt(PopRequest request) {
+        boolean mayRepeat =
+                request.inOrder() && request.queueId() >= 0 && !request.holder().isEmpty();
+        OrderedBatch ordered = mayRepeat ? pops.orderedBatch(queueOf(request)) : null;
+        return ordered != null && ordered.holder().equals(request.holder()) && ordered.belongsTo(request.attempt())
+                ? ordered
+                : null;
+    }
+
+    private static GroupQueue queueOf(PopRequest request) {
+        return new GroupQueue(request.group(), request.topic(), request.queueId());
     }
 
     private @Nullable HeldBatch claim(PopRequest request) {
@@ -179,14 +215,19 @@ final class PopReplays {
 
     /** Returns the offsets of a batch that have a holder but may not have reached it. */
     List<Long> unconfirmedOffsets(PopBatch batch, boolean inOrder) {
-        if (inOrder) {
+        return offsets(new HeldBatch(batch, inOrder, Renewal.UNCONFIRMED_MS));
+    }
+
+    private List<Long> offsets(HeldBatch held) {
+        PopBatch batch = held.batch();
+        if (held.inOrder()) {
             OrderedBatch ordered = pops.orderedBatch(batch.queue());
             return ordered == null || ordered.popTimeMs() != batch.popTimeMs()
                     ? List.of()
-                    : ordered.inFlightFor(Renewal.UNCONFIRMED_MS);
+                    : ordered.inFlightFor(held.invisibleMs());
         }
         PopCheckpoint checkpoint = pops.find(batch);
-        return checkpoint == null || checkpoint.invisibleMs() != Renewal.UNCONFIRMED_MS
+        return checkpoint == null || checkpoint.invisibleMs() != held.invisibleMs()
                 ? List.of()
                 : checkpoint.unresolved();
     }
@@ -214,7 +255,7 @@ final class PopReplays {
     private static List<ProposedRecord> records(
             String holder, HeldBatch held, List<Long> offsets, PopSelection selection) {
         ProposedRecord proof = new PopCommand.Renew(
-                        held.batch(), held.inOrder(), holder, Renewal.UNCONFIRMED_MS, Renewal.UNCONFIRMED_MS)
+                        held.batch(), held.inOrder(), holder, held.invisibleMs(), held.invisibleMs())
                 .toRecord();
         List<Long> deleted = new ArrayList<>(offsets);
         deleted.removeAll(selection.offsets());

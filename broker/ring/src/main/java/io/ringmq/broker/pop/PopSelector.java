@@ -137,10 +137,14 @@ final class PopSelector {
                 && !isBlocked(queue, attemptId);
     }
 
-    /** Returns whether an ordered pop of another attempt blocks the queue. */
+    /**
+     * Returns whether an ordered pop of another attempt blocks the queue. A batch with a holder also blocks its own
+     * attempt, which {@link PopReplays} serves.
+     */
     boolean isBlocked(GroupQueue queue, String attemptId) {
         OrderedBatch ordered = pops.orderedBatch(queue);
-        return ordered != null && ordered.blocks(times.nowMs(queue, ordered), attemptId);
+        return ordered != null
+                && ordered.blocks(times.nowMs(queue, ordered), ordered.holder().isEmpty() ? attemptId : "");
     }
 
     /**

@@ -323,11 +323,13 @@ final class PopService {
             return;
         }
         List<GroupQueue> queues = queues(request);
+        long holdMs = selector.holdMs(queues, pop.deadlineMs());
+        long repeatMs = replays.untilRepeatMs(request);
         boolean held = polling.hold(
                 request.group(),
                 request.topic(),
                 request.queueId(),
-                selector.holdMs(queues, pop.deadlineMs()),
+                repeatMs > 0 ? Math.min(holdMs, repeatMs) : holdMs,
                 pop.call(),
                 resuming(pop));
         if (!held) {
