@@ -17,7 +17,7 @@ public final class ArchiveModel implements Model {
     private final NavigableMap<Long, Stored> stored = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
 
-    /** The end of the last pass that began in the quiet phase, and whether it found a message; -1 before that. */
+    /** The end of the last pass that began in the quiet phase, and whether it found an expired message; -1 before that. */
     private long quietEnd = -1;
 
     private boolean quietPassFoundMessages;
@@ -54,10 +54,17 @@ public final class ArchiveModel implements Model {
         }
     }
 
-    /** Records that a pass from offset 0, which began in the quiet phase, has reached the end. */
-    public void passed(long endOffset, boolean foundMessages) {
+    /**
+     * Records that a pass from offset 0, which began in the quiet phase, has reached the end. Messages may stay if both
+     * the first and the last were stored under a clock that was ahead.
+     *
+     * @param storedMs the store times of the messages that the pass has found
+     * @param futureMs the store time from which a message need not expire in the quiet phase
+     */
+    public void passed(long endOffset, List<Long> storedMs, long futureMs) {
         quietEnd = endOffset;
-        quietPassFoundMessages = foundMessages;
+        quietPassFoundMessages =
+                !storedMs.isEmpty() && Math.min(storedMs.get(0), storedMs.get(storedMs.size() - 1)) < futureMs;
     }
 
     /** Records that a restore has taken back the messages from an offset on. */

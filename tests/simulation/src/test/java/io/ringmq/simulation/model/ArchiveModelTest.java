@@ -3,6 +3,7 @@ package io.ringmq.simulation.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,11 +33,21 @@ class ArchiveModelTest {
     @Test
     void aQueueMustBeReadToItsEndAndExpire() {
         model.stored(0, "a", 0);
-        model.passed(0, false);
+        model.passed(0, List.of(), 100);
         assertEquals(Optional.of("t/0 has not been read to its end"), model.pending());
-        model.passed(1, true);
+        model.passed(1, List.of(0L), 100);
         assertEquals(Optional.of("t/0 still has expired messages"), model.pending());
-        model.passed(1, false);
+        model.passed(1, List.of(), 100);
+        assertEquals(Optional.empty(), model.pending());
+    }
+
+    @Test
+    void onlyStoreTimesInTheFutureKeepMessages() {
+        model.passed(2, List.of(0L, 100L), 100);
+        assertTrue(model.pending().isPresent());
+        model.passed(2, List.of(100L, 0L), 100);
+        assertTrue(model.pending().isPresent());
+        model.passed(2, List.of(100L, 101L), 100);
         assertEquals(Optional.empty(), model.pending());
     }
 }

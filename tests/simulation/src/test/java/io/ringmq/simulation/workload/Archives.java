@@ -65,6 +65,9 @@ public final class Archives implements Workload {
     /** The amount by which the clocks of leaders may differ without a fault. */
     private static final long CLOCK_SKEW_MS = 1_000;
 
+    /** A store time that is this far into the quiet phase comes from a wrong clock. */
+    private static final long WRONG_TIME_MS = 60_000;
+
     private final Simulation simulation;
     private final Scheduler scheduler;
     private final SimulatedRing ring;
@@ -149,7 +152,9 @@ public final class Archives implements Workload {
         private long offset;
         private int passRestores;
         private boolean isQuietPass;
-        private boolean foundMessages;
+
+        /** The store times of the messages of this pass. */
+        private final List<Long> storedMs = new ArrayList<>();
 
         Queue(String topic, int id, ArchiveModel model) {
             this.topic = topic;
@@ -189,7 +194,7 @@ public final class Archives implements Workload {
             offset = 0;
             passRestores = restores;
             isQuietPass = simulation.quietSinceMs().isPresent();
-            foundMessages = false;
+            storedMs.clear();
             pull();
         }
 
@@ -222,7 +227,7 @@ public final class Archives implements Workload {
                     moveTo(PullMessageResponseHeader.parse(response).nextBeginOffset());
                 case ResponseCode.PULL_NOT_FOUND -> {
                     if (isQuietPass) {
-                        model.passed(offset, foundMessages);
+                        model.passed(offset, storedMs, simulation.quietSinceMs().orElseThrow() + WRONG_TIME_MS);
                     }
                 }
                 default -> {}
@@ -234,7 +239,7 @@ public final class Archives implements Workload {
             String text = StandardCharsets.UTF_8.decode(message.body()).toString();
             moveTo(message.queueOffset());
             model.stored(offset++, text, Long.parseLong(text.substring(0, text.indexOf(' '))));
-            foundMessages = true;
+            storedMs.add(message.storeTimestampMs());
         }
 
         private void moveTo(long next) {
