@@ -33,6 +33,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
 @ResourceLock(providers = NeedsProcessors.class)
 class UpgradeIT {
+    private static final Release EARLIEST_BUILD =
+            new Release("2a12fe8", 1, "a release before 0.2.0", "release before 0.2.0, feature level 1");
     static final Release FIRST =
             new Release("b86fd95", 1, "a release before 0.2.0", "release before 0.2.0, feature level 1");
     private static final Release WITH_TABLES =
@@ -49,6 +51,11 @@ class UpgradeIT {
      * @param inStatus its name in the output of {@code status}
      */
     record Release(String commit, int level, String inRefusal, String inStatus) {}
+
+    @Test
+    void upgradesFromTheEarliestBuildAndRollsBack() throws IOException, InterruptedException {
+        thereAndBackAndThereAgainLosesNothing(EARLIEST_BUILD);
+    }
 
     @Test
     void upgradesFromTheFirstReleaseAndRollsBack() throws IOException, InterruptedException {
@@ -121,23 +128,26 @@ class UpgradeIT {
         }
 
         void upgradeAndRollBack() {
-            current.restartNameserver();
+            restartNameserver(current);
             List.of(0, 1).forEach(node -> restart(node, current));
             assertTrue(admin.run("status")
                     .out()
                     .contains("feature level " + earlier.level + "; raft-admin finalize raises it to 4"));
             List.of(2, 1, 0).forEach(node -> restart(node, old));
+            restartNameserver(old);
         }
 
         void upgradePermanently() {
             List.of(0, 1, 2).forEach(node -> restart(node, current));
+            restartNameserver(current);
             assertTrue(admin.untilDone("finalize", "--yes").out().contains("ring-0 has"));
             assertTrue(admin.run("status").out().contains("ring-0 has feature level 4\n"));
             assertHealthy();
             current.terminate(1);
+            configure(1, old);
             old.launchNode(1);
             assertEquals(EXIT_BAD_CONFIGURATION, old.await().first("its end", TIMEOUT, () -> old.exitCode(1)));
-            current.startNode(1);
+            start(1, current);
             assertHealthy();
         }
 
@@ -148,7 +158,24 @@ class UpgradeIT {
 
         private void restart(int node, LocalCluster release) {
             current.terminate(node);
+            start(node, release);
+            assertHealthy();
+        }
+
+        private void start(int node, LocalCluster release) {
+            configure(node, release);
             release.startNode(node);
+        }
+
+        /** The load keeps its connections, so every stop drains for the whole time. The earliest releases refuse the key. */
+        private void configure(int node, LocalCluster release) {
+            String drain = release == current ? "stopDrainSec=5" : "stopDrainSec=";
+            ClusterHarness.change(release.spec().configFile(node), List.of(drain));
+        }
+
+        private void restartNameserver(LocalCluster release) {
+            release.restartNameserver();
+            current.awaitAllRegistered();
             assertHealthy();
         }
 
@@ -161,7 +188,7 @@ class UpgradeIT {
                 admin.untilDone("snapshot", "--node", current.spec().nodeName(current.awaitLeader(0)));
             }
             current.wipe(node);
-            release.startNode(node);
+            start(node, release);
             admin.untilDone("remove", current.spec().raftAddress(node), "--yes");
             admin.untilDone("add", current.spec().raftAddress(node));
             assertHealthy();
