@@ -1,5 +1,7 @@
 package io.ringmq.broker.message;
 
+import io.ringmq.broker.call.Refusal.Reason;
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MessageLayout;
@@ -13,7 +15,9 @@ import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.RecordFormat;
 import io.ringmq.store.record.RecordReader;
 import io.ringmq.store.record.RecordVerifier;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -111,6 +115,8 @@ public final class StoredMessages {
                 readRun(run, body, check);
             } catch (CorruptLogException e) {
                 var unused = afterRepair(e, () -> readRun(run, body, check));
+            } catch (UncheckedIOException e) {
+                throw refusalIfClosed(e);
             }
             from = to;
         }
@@ -158,7 +164,16 @@ public final class StoredMessages {
             return log.frameContaining(physicalOffset);
         } catch (CorruptLogException e) {
             return this.<@Nullable Frame>afterRepair(e, () -> log.frameContaining(physicalOffset));
+        } catch (UncheckedIOException e) {
+            throw refusalIfClosed(e);
         }
+    }
+
+    /** A ring that stops, or installs a snapshot, closes its log while requests are still being served. */
+    private static RuntimeException refusalIfClosed(UncheckedIOException failure) {
+        return failure.getCause() instanceof ClosedChannelException
+                ? new RefusedException(Reason.UNAVAILABLE, "the ring is closing on this node; try another", failure)
+                : failure;
     }
 
     /**

@@ -174,6 +174,18 @@ class DamagedMessagesTest {
         assertIntact(TestRing.messages(afterRefusal(() -> ring.pull(TestRing.pullHeader("t", 0, "*")))));
     }
 
+    /** A stopping node closes its log before its port. */
+    @Test
+    void closedLogIsNeitherDamageNorAnInternalError() {
+        QueueEntry entry = send("t", PROPERTIES);
+        log.close();
+
+        ring.pull(TestRing.pullHeader("t", 0, "*")).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        ring.handle(RequestCode.VIEW_MESSAGE_BY_ID, new ViewMessageHeader("t", entry.physicalOffset()))
+                .response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertEquals(0, log.damage().refusedReads());
+    }
+
     @Test
     void longPollIsRefusedWithTheSameCode() throws IOException {
         send("t", PROPERTIES);
