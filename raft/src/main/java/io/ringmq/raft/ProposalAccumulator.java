@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * flight, a batch is flushed by the executor of its first proposal: either immediately, or once an event loop has
  * submitted everything it has read. Otherwise proposals join the open batch, which is flushed as soon as an entry
  * completes. Batches therefore grow with the load, and an idle group adds no delay. While the node is saturated, only
- * full batches overlap with an earlier entry, and a partial batch {@linkplain Linger lingers} after it.
+ * large batches overlap with an earlier entry, and a small batch {@linkplain Linger lingers} after it.
  *
  * <p>The limits are {@code maxInFlightBatches} entries in flight, {@code maxBatchBytes} per entry and {@code
  * maxPendingBytes} in total. A single larger proposal may exceed either byte limit. Proposals beyond the total are
@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ProposalAccumulator {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalAccumulator.class);
+
+    /** With this many proposals, the fixed cost of an entry hardly matters. */
+    static final int LARGE_BATCH_PROPOSALS = 32;
 
     /** Starts replicating a batch. The end of the replication must be reported with {@link #completed}. */
     interface Proposer {
@@ -59,6 +62,9 @@ final class ProposalAccumulator {
     private int lastBatchBytes;
     /** Whether a call of {@link #flush} is scheduled. */
     private boolean flushScheduled;
+
+    private boolean isLingering;
+    private long lingers;
 
     /** One future for each {@link #pause} that has not been resumed. Each completes when no batch is in flight. */
     private final List<CompletableFuture<Void>> pauses = new ArrayList<>();
@@ -239,8 +245,13 @@ final class ProposalAccumulator {
     }
 
     private boolean canPropose() {
-        int limit = sealed.isEmpty() && linger.isSaturated() ? 1 : options.maxInFlightBatches();
-        return pauses.isEmpty() && inFlight.size() < limit;
+        return pauses.isEmpty() && inFlight.size() < options.maxInFlightBatches() && !mustGrow();
+    }
+
+    /** Returns whether the next batch is too small to be proposed now. */
+    private boolean mustGrow() {
+        boolean isSmall = sealed.isEmpty() && (open == null || open.proposals() < LARGE_BATCH_PROPOSALS);
+        return isSmall && (isLingering || (!inFlight.isEmpty() && linger.isSaturated()));
     }
 
     private ProposalBatch batchFor(int sizeBytes) {
@@ -270,6 +281,7 @@ final class ProposalAccumulator {
                 return;
             }
             next.seal();
+            isLingering = false;
             lastBatchBytes = Math.min(next.sizeBytes(), maxBatchBytes);
             inFlight.add(next);
             proposer.propose(next, term);
@@ -282,12 +294,30 @@ final class ProposalAccumulator {
         try {
             if (inFlight.remove(batch)) {
                 pendingBytes -= batch.sizeBytes();
-                if (!flushScheduled && inFlight.isEmpty() && sealed.isEmpty() && linger.isSaturated()) {
-                    flushScheduled = true;
-                    linger.flushLater(nanoClock.getAsLong() - batch.proposedNanos(), this::flush);
-                }
+                lingerAfter(batch);
                 proposeReady();
                 reportDrained();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts a pause after the last entry in flight. A lone client is not delayed, since nobody would join it. */
+    private void lingerAfter(ProposalBatch batch) {
+        if (inFlight.isEmpty() && (batch.proposals() > 1 || open != null) && linger.isSaturated()) {
+            long number = ++lingers;
+            isLingering = true;
+            linger.flushLater(nanoClock.getAsLong() - batch.proposedNanos(), () -> endLinger(number));
+        }
+    }
+
+    private void endLinger(long number) {
+        lock.lock();
+        try {
+            if (number == lingers) {
+                isLingering = false;
+                proposeReady();
             }
         } finally {
             lock.unlock();

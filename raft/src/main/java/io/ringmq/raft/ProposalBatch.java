@@ -66,6 +66,10 @@ final class ProposalBatch implements RecordResults {
         return body.position();
     }
 
+    int proposals() {
+        return parts.size();
+    }
+
     boolean isEmpty() {
         return parts.isEmpty();
     }

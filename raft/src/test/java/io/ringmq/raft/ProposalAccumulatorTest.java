@@ -73,7 +73,7 @@ class ProposalAccumulatorTest {
     }
 
     @Test
-    void onASaturatedNodePartialBatchesLingerAndFullOnesDoNot() {
+    void onASaturatedNodeSmallBatchesLingerAndFullOnesDoNot() {
         isSaturated = true;
         accumulator.start(7);
         propose("a");
@@ -91,6 +91,35 @@ class ProposalAccumulatorTest {
         propose("y".repeat(600));
         assertEquals(3, proposed.size());
         assertEquals(List.of("x".repeat(600)), texts(proposed.get(2)));
+    }
+
+    @Test
+    void aLoneClientOfASaturatedNodeDoesNotWait() {
+        isSaturated = true;
+        accumulator.start(7);
+        propose("a");
+        closure(0).run(Status.OK());
+        propose("b");
+        assertEquals(2, proposed.size());
+    }
+
+    @Test
+    void aLargeBatchEndsThePauseWhoseTimerThenLeavesTheNextPauseAlone() {
+        isSaturated = true;
+        accumulator.start(7);
+        propose("a");
+        propose("b");
+        closure(0).run(Status.OK());
+        for (int i = 1; i < ProposalAccumulator.LARGE_BATCH_PROPOSALS; i++) {
+            assertEquals(1, proposed.size());
+            propose("");
+        }
+        closure(1).run(Status.OK());
+        propose("c");
+        laterFlushes.get(0).run();
+        assertEquals(2, proposed.size());
+        laterFlushes.get(1).run();
+        assertEquals(List.of("c"), texts(proposed.get(2)));
     }
 
     @Test

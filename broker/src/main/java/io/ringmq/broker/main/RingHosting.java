@@ -13,6 +13,7 @@ import io.ringmq.broker.metrics.RingMonitor;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.ServedRing;
 import io.ringmq.broker.runtime.RingRuntime;
+import io.ringmq.broker.time.ActiveRings;
 import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.LogApplier;
@@ -60,6 +61,7 @@ final class RingHosting {
     private final EventLoops loops;
     private final BrokerProcess.Services services;
     private final CpuLoad cpuLoad = new CpuLoad();
+    private final ActiveRings activeRings = new ActiveRings();
 
     RingHosting(
             BrokerConfig config, DataDirectory data, RaftHost host, EventLoops loops, BrokerProcess.Services services) {
@@ -252,7 +254,7 @@ final class RingHosting {
                 executor,
                 (origin, cost, step) ->
                         workers.resume(origin, cost, () -> BackgroundTasks.runGuarded("a step of a request", step)),
-                new Moderation(Moderation.Limits.of(config.raft().maxBatchDelayMs()), cpuLoad, uptimeMs),
+                new Moderation(Moderation.Limits.of(config.raft().maxBatchDelayMs()), activeRings, cpuLoad, uptimeMs),
                 random,
                 new UniqueMessageIds(address, ProcessHandle.current().pid(), clock, random),
                 services.space(),

@@ -22,6 +22,7 @@ public final class Moderation {
     private static final int FULL_RESPONSE_BYTES = 64 << 10;
 
     private final Limits limits;
+    private final ActiveRings activeRings;
     private final DoubleSupplier cpuLoad;
     private final LongSupplier uptimeMs;
 
@@ -29,13 +30,14 @@ public final class Moderation {
     private long records;
     private volatile long windowStartMs;
     private volatile int delayMs;
+    private volatile int rings;
 
     /**
      * The longest delay, and the traffic at which a ring counts as busy.
      *
      * @param minEntries the log entries in a window
-     * @param minRecords the average number of records in an entry. Entries hold several records only if proposals had
-     *     to wait for earlier entries
+     * @param minRecords the average number of records in an entry, times the number of active rings. Entries hold
+     *     several records only if proposals had to wait for earlier entries
      */
     public record Limits(int maxDelayMs, int minEntries, int minRecords) {
         public static Limits of(int maxDelayMs) {
@@ -48,8 +50,9 @@ public final class Moderation {
      *
      * @param cpuLoad returns the busy share of the node's processors, from 0 to 1. It is called only for a busy ring
      */
-    public Moderation(Limits limits, DoubleSupplier cpuLoad, LongSupplier uptimeMs) {
+    public Moderation(Limits limits, ActiveRings activeRings, DoubleSupplier cpuLoad, LongSupplier uptimeMs) {
         this.limits = limits;
+        this.activeRings = activeRings;
         this.cpuLoad = cpuLoad;
         this.uptimeMs = uptimeMs;
         windowStartMs = uptimeMs.getAsLong();
@@ -64,8 +67,10 @@ public final class Moderation {
         if (elapsedMs < WINDOW_MS) {
             return;
         }
-        boolean isBusy =
-                entries >= limits.minEntries * (elapsedMs / WINDOW_MS) && records >= (long) entries * limits.minRecords;
+        boolean isActive = entries >= limits.minEntries * (elapsedMs / WINDOW_MS);
+        int active = isActive ? activeRings.report(this, nowMs) : 0;
+        boolean isBusy = isActive && records * active >= (long) entries * limits.minRecords;
+        rings = active;
         delayMs = isBusy && limits.maxDelayMs > 0 ? delayMsAt(cpuLoad.getAsDouble()) : 0;
         windowStartMs = nowMs;
         entries = 0;
@@ -87,9 +92,12 @@ public final class Moderation {
         return delayMs() > 0;
     }
 
-    /** Returns the pause between two partial log entries: half of the time that the first took, or of the delay. */
+    /**
+     * Returns the pause between two small log entries: half of the time that the first took for each active ring, since
+     * the other rings use the processors meanwhile. It is at most half of the delay.
+     */
     public long pauseMs(long entryNanos) {
-        return Math.min(delayMs(), TimeUnit.NANOSECONDS.toMillis(entryNanos)) / 2;
+        return Math.min(delayMs(), TimeUnit.NANOSECONDS.toMillis(entryNanos * rings)) / 2;
     }
 
     /**

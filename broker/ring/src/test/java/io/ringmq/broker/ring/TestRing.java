@@ -19,6 +19,7 @@ import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.time.ActiveRings;
 import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.transaction.TransactionSettings;
@@ -231,7 +232,7 @@ public final class TestRing implements AutoCloseable {
                     onResume.accept(origin);
                     worker.execute(step);
                 },
-                new Moderation(new Moderation.Limits(30, 0, 0), () -> cpuLoad, timer::millis),
+                new Moderation(new Moderation.Limits(30, 0, 0), new ActiveRings(), () -> cpuLoad, timer::millis),
                 new Random(1),
                 ids,
                 new Gate(),

@@ -8,11 +8,13 @@ class ModerationTest {
     private long nowMs = -5_000;
     private double load = 1;
     private int measurements;
+    private final ActiveRings activeRings = new ActiveRings();
     private final Moderation moderation = moderation(30);
 
     private Moderation moderation(int maxDelayMs) {
         return new Moderation(
                 Moderation.Limits.of(maxDelayMs),
+                activeRings,
                 () -> {
                     measurements++;
                     return load;
@@ -46,6 +48,22 @@ class ModerationTest {
         applyForOneWindow(moderation, 3, 1_000);
         assertEquals(0, moderation.delayMs(), "few entries");
         assertEquals(0, measurements);
+    }
+
+    @Test
+    void ringsWithSmallEntriesAreBusyTogetherAndPauseLonger() {
+        Moderation other = moderation(30);
+        for (int i = 0; i < 50; i++) {
+            nowMs += 10;
+            other.applied(2);
+            moderation.applied(2);
+        }
+        assertEquals(30, moderation.delayMs());
+        assertEquals(8, moderation.pauseMs(8_000_000));
+
+        applyForOneWindow(moderation, 25, 2);
+        applyForOneWindow(moderation, 25, 2);
+        assertEquals(0, moderation.delayMs(), "the other ring is idle");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.ringmq.broker.ring.RingSettings;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.time.ActiveRings;
 import io.ringmq.broker.time.Moderation;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.transaction.TransactionSettings;
@@ -300,7 +301,7 @@ public final class Replica {
                 started,
                 started.duties,
                 started.workers,
-                new Moderation(cluster.settings.moderation, () -> 1, uptimeMs),
+                new Moderation(cluster.settings.moderation, new ActiveRings(), () -> 1, uptimeMs),
                 cluster.random,
                 new UniqueMessageIds(InetAddress.getLoopbackAddress(), port, node.clock, cluster.random),
                 resources,
