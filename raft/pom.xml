@@ -39,7 +39,7 @@
           <!-- The in-memory fakes and simulated devices that other modules test with. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
-            <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+            <configuration><skip>false</skip><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
           </execution>
         </executions>
       </plugin>

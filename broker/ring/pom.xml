@@ -46,7 +46,10 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <!-- The in-memory ring, which the tests of gRPC and of the process use. -->
-          <execution><goals><goal>test-jar</goal></goals></execution>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skip>false</skip></configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -63,12 +63,13 @@ ensure_built() {
   ensure_modules_built "$RINGMQ_RUN_MODULES" "$RINGMQ_STAMP"
 }
 
-# Builds only the modules that a package contains, without benchmarks and stock clients.
+# Builds only the modules that a package contains, without their tests, the benchmarks and the stock clients.
 ensure_product_built() {
-  is_built "$RINGMQ_RUN_MODULES" "$RINGMQ_STAMP" || ensure_modules_built "$RINGMQ_PRODUCT_MODULES" "$RINGMQ_PRODUCT_STAMP"
+  is_built "$RINGMQ_RUN_MODULES" "$RINGMQ_STAMP" ||
+    ensure_modules_built "$RINGMQ_PRODUCT_MODULES" "$RINGMQ_PRODUCT_STAMP" -Dmaven.test.skip=true
 }
 
-# ensure_modules_built MODULES STAMP: builds the modules if necessary. Concurrent builds wait for each other.
+# ensure_modules_built MODULES STAMP [MAVEN_OPTION]: builds the modules if necessary. Concurrent builds wait for each other.
 ensure_modules_built() {
   is_built "$@" && return 0
   mkdir -p target
@@ -81,7 +82,7 @@ ensure_modules_built() {
   ) 9>target/build.lock
 }
 
-# build MODULES STAMP
+# build MODULES STAMP [MAVEN_OPTION]
 build() {
   local stamp_time version
   version=$(javac -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
@@ -94,7 +95,7 @@ build() {
   remove_other_versions
   stamp_time=$(mktemp)
   echo "building; the first time this downloads libraries and takes a few minutes" >&2
-  if ! mvn -B -T 2 -Dstyle.color=never package -DskipTests -Dringmq.lint=false -pl "${1// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | print_progress; then
+  if ! mvn -B -T 2 -Dstyle.color=never package "${3:--DskipTests}" -Dringmq.lint=false -pl "${1// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | print_progress; then
     grep -m 20 '^\[ERROR\]' "$RINGMQ_BUILD_LOG" >&2
     echo "error: the build has failed; its output is in $PWD/$RINGMQ_BUILD_LOG" >&2
     return 1

@@ -16,7 +16,7 @@ classes_of() {
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
     security) echo AccessControlIT AccessRolloutIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT ;;
     console) echo ConsoleIT ConsolePagesIT ConsoleActionsIT MonitoringIT ;;
-    packages) echo PackageIT ManualIT CommandProcessIT ContainerIT ComposeIT ShadedSdkIT ApplicationIT EarlierApplicationsIT RingIT ;;
+    packages) echo PackageIT SbomIT ManualIT CommandProcessIT ContainerIT ComposeIT ShadedSdkIT ApplicationIT EarlierApplicationsIT RingIT ;;
     aws) echo AwsClusterIT ;;
   esac
 }
