@@ -158,8 +158,13 @@ public final class OffsetCommits {
         // completed.
         boolean isBeforeReset =
                 !proposals.isLeader() && view.pendingReset(commit.group(), commit.topic(), commit.queueId()) >= 0;
-        if (!isBeforeReset && !isSuperseded(commit)) {
+        if (isBeforeReset || isSuperseded(commit)) {
+            return;
+        }
+        if (proposals.isLeader()) {
             enqueue(call, commit);
+        } else {
+            relay.addOfPull(commit, payer(call, commit));
         }
     }
 

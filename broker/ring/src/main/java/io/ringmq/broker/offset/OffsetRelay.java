@@ -39,7 +39,7 @@ public final class OffsetRelay {
 
     private static final long TIMEOUT_MS = 1_000;
 
-    /** The interval on a saturated node. Each offset costs a request and a record of its own. */
+    /** The interval for the offsets of pulls on a saturated node. Each costs a request and a record of its own. */
     static final long SATURATED_INTERVAL_MS = 1_000;
 
     private final RingLeader leader;
@@ -53,6 +53,7 @@ public final class OffsetRelay {
     private final Map<OffsetCommits.Target, PendingOffset> pending = new LinkedHashMap<>();
     private int inFlight;
     private boolean flushScheduled;
+    private boolean lateFlushScheduled;
     private long failedAttempts;
     /** Completes when every request forwarded so far has succeeded or failed. */
     private CompletableFuture<Void> allCompleted = CompletableFuture.completedFuture(null);
@@ -94,9 +95,15 @@ public final class OffsetRelay {
      * @param payer the caller whose share of the ring's budget is charged for a new offset
      */
     void add(OffsetCommit commit, @Nullable Caller payer) {
-        if (!tryBuffer(arrived(commit, payer))) {
-            dropped.incrementAndGet();
-        }
+        buffer(arrived(commit, payer), false);
+    }
+
+    /**
+     * Buffers an offset that a pull has carried. A saturated node keeps it longer, because the next pull replaces it.
+     * An explicit commit is not delayed, since the next owner of its queue may be about to ask for it.
+     */
+    void addOfPull(OffsetCommit commit, @Nullable Caller payer) {
+        buffer(arrived(commit, payer), isSaturated.getAsBoolean());
     }
 
     private PendingOffset arrived(OffsetCommit commit, @Nullable Caller payer) {
@@ -139,14 +146,19 @@ public final class OffsetRelay {
         return true;
     }
 
-    private synchronized boolean tryBuffer(PendingOffset entry) {
+    private synchronized void buffer(PendingOffset entry, boolean mayBeLate) {
         OffsetCommits.Target target = OffsetCommits.Target.of(entry.commit);
         if (pending.size() + inFlight >= bounds.maxPending() && !pending.containsKey(target)) {
-            return false;
+            dropped.incrementAndGet();
+            return;
         }
         pending.put(target, entry);
-        scheduleFlush();
-        return true;
+        if (!mayBeLate) {
+            scheduleFlush();
+        } else if (!flushScheduled && !lateFlushScheduled) {
+            lateFlushScheduled = true;
+            timer.after(Math.max(SATURATED_INTERVAL_MS, bounds.intervalMs()), this::onLateFlushInterval);
+        }
     }
 
     /** Returns the number of offsets dropped so far because the buffer was full or no leader accepted them. */
@@ -157,9 +169,15 @@ public final class OffsetRelay {
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
-            long minMs = isSaturated.getAsBoolean() ? SATURATED_INTERVAL_MS : 0;
-            timer.after(Math.max(minMs, bounds.intervalMs()), this::onFlushInterval);
+            timer.after(bounds.intervalMs(), this::onFlushInterval);
         }
+    }
+
+    private void onLateFlushInterval() {
+        synchronized (this) {
+            lateFlushScheduled = false;
+        }
+        var unused = fillWindow();
     }
 
     private void onFlushInterval() {

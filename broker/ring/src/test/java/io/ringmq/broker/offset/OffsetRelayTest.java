@@ -82,18 +82,45 @@ class OffsetRelayTest {
     }
 
     @Test
-    void aSaturatedFollowerForwardsLessOftenButFlushesAtOnce() {
+    void aSaturatedFollowerForwardsTheOffsetsOfPullsLessOftenButFlushesAtOnce() {
         isSaturated = true;
-        relay.add(commit(0, 5));
+        relay.addOfPull(commit(0, 5), null);
         timer.advance(OffsetRelay.SATURATED_INTERVAL_MS - 1);
-        relay.add(commit(0, 7));
+        relay.addOfPull(commit(0, 7), null);
         assertEquals(0, passed.size());
         timer.advance(1);
         assertEquals(7, passed.get(0).offset());
 
-        relay.add(commit(1, 9));
+        relay.addOfPull(commit(1, 9), null);
         var unused = relay.flush();
         assertEquals(9, passed.get(1).offset());
+    }
+
+    @Test
+    void aSaturatedFollowerDelaysNeitherAnExplicitCommitNorItsRetry() {
+        isSaturated = true;
+        relay.addOfPull(commit(0, 5), null);
+        relay.add(commit(0, 7));
+        timer.advance(100);
+        assertEquals(1, passed.size(), "the next owner of the queue may be about to ask for it");
+        respond(0, ResponseCode.SYSTEM_BUSY);
+        timer.advance(100);
+        assertEquals(2, passed.size());
+    }
+
+    @Test
+    void aSaturatedFollowerForwardsMoreThanOneWindowASecond() {
+        isSaturated = true;
+        int queues = 5 * OffsetRelay.MAX_IN_FLIGHT;
+        var unused = buffered(queues);
+        int answered = 0;
+        for (int ms = 0; ms < 1_500; ms += 100) {
+            timer.advance(100);
+            while (answered < passed.size()) {
+                respond(answered++, ResponseCode.SUCCESS);
+            }
+        }
+        assertEquals(queues, passed.size());
     }
 
     @Test
@@ -191,9 +218,9 @@ class OffsetRelayTest {
 
     private OffsetRelay buffered(int queues) {
         OffsetRelay wide = new OffsetRelay(
-                new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000), commit -> 0, () -> false);
+                new Leader(), this::pass, timer, new OffsetCommits.Bounds(100, 10_000), commit -> 0, () -> isSaturated);
         for (int queue = 0; queue < queues; queue++) {
-            wide.add(commit(queue, queue));
+            wide.addOfPull(commit(queue, queue), null);
         }
         return wide;
     }
