@@ -60,7 +60,7 @@ final class RingHosting {
     private final RaftHost host;
     private final EventLoops loops;
     private final BrokerProcess.Services services;
-    private final CpuLoad cpuLoad = new CpuLoad();
+    private final CpuLoad cpuLoad = CpuLoad.ofThisProcess();
     private final ActiveRings activeRings = new ActiveRings();
 
     RingHosting(
