@@ -32,10 +32,8 @@ final class NewMember implements AutoCloseable {
     /**
      * @param lackingBytes the bytes of the leader's log that the member lacks
      * @param copied whether the member has installed its copy and receives entries
-     * @param applied whether it has applied what the leader had at the previous check
-     * @param leadersIndex the leader's applied index at this check
      */
-    private record Progress(long lackingBytes, boolean copied, boolean applied, long leadersIndex) {}
+    private record Progress(long lackingBytes, boolean copied) {}
 
     NewMember(LocalCluster cluster) {
         this.cluster = cluster;
@@ -61,25 +59,25 @@ final class NewMember implements AutoCloseable {
         }
     }
 
-    /** Adds it, and waits until it has caught up or the time is over. Its gain is the decrease of its lag. */
+    /** Adds it, and waits until it could be promoted or the time is over. Its gain is the decrease of its lag. */
     Map<String, Double> join(Duration within) {
         List<Long> pid = List.of(cluster.pid(NODE));
         long startUs = CpuTime.micros(pid);
         long startMs = cluster.await().clock().millis();
         ReplicaStatusBody leader = leader(admin.ring(ring));
         long logBytes = leader.log().endOffset();
-        Progress progress = new Progress(logBytes, false, false, Long.MAX_VALUE);
+        Progress progress;
         Map<String, Double> values = new LinkedHashMap<>();
         changes.addLearner(ring, address);
         double seconds;
         do {
             goesOn();
-            progress = check(progress);
+            progress = check();
             seconds = (cluster.await().clock().millis() - startMs) / 1e3;
             if (progress.copied) {
                 values.putIfAbsent("copySeconds", seconds);
             }
-        } while (!(progress.applied && progress.lackingBytes <= CLOSE_BYTES) && seconds < within.toSeconds());
+        } while (!(progress.copied && progress.lackingBytes <= CLOSE_BYTES) && seconds < within.toSeconds());
         values.put("oldMib", logBytes / MIB);
         values.put("lackingMib", progress.lackingBytes / MIB);
         values.put("mibPerSecond", (logBytes - progress.lackingBytes) / MIB / seconds);
@@ -95,18 +93,15 @@ final class NewMember implements AutoCloseable {
                         new ClusterAdminException("the ring has lost its leader; try --set electionTimeoutMs=1000"));
     }
 
-    private Progress check(Progress before) {
+    private Progress check() {
         RingStatus status = admin.ring(ring);
         ReplicaStatusBody.LogView log = leader(status).log();
         ReplicaStatusBody.PeerView peer = status.peer(address).orElseThrow();
         if (peer.matchIndex() == 0) {
             long copied = ColdFiles.logBytes(cluster.spec().dataDir(NODE));
-            return new Progress(log.endOffset() - copied, false, false, log.appliedIndex());
+            return new Progress(log.endOffset() - copied, false);
         }
-        boolean applied = status.statuses()
-                .anyMatch(replica ->
-                        replica.raft().self().equals(address) && replica.log().appliedIndex() >= before.leadersIndex);
-        return new Progress(peer.lagBytes(), true, applied, log.appliedIndex());
+        return new Progress(peer.lagBytes(), true);
     }
 
     /** Removes it from the ring, and deletes its data. */

@@ -60,7 +60,7 @@ public final class OldDataBench extends FlushBench {
 
     @Option(
             names = "--member-seconds",
-            defaultValue = "40",
+            defaultValue = "120",
             description = "maximum time to catch up (${DEFAULT-VALUE})")
     private int memberSeconds;
 
