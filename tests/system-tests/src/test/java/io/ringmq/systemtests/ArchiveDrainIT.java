@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -48,11 +49,22 @@ class ArchiveDrainIT {
     /** Bodies of 1 KiB, which compress to about half. */
     private final List<byte[]> bodies = new ArrayList<>();
 
-    private final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
+    private volatile Window window = new Window();
 
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
-    private record Drain(double perSecond, double p99Ms, double sendsPerSecond, String processors) {}
+    private record Drain(double perSecond, double p99Ms, String processors) {}
+
+    /** The sends that began in one period. A late send counts here, and not in the period in which it ends. */
+    private static final class Window {
+        final AtomicInteger begun = new AtomicInteger();
+        final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
+
+        double p99Ms() {
+            List<Long> sorted = latencyNanos.stream().sorted().toList();
+            return sorted.get(sorted.size() * 99 / 100) / 1e6;
+        }
+    }
 
     @Test
     void aDrainFetchesAtMostTwiceItsBytes() throws Exception {
@@ -117,26 +129,24 @@ class ArchiveDrainIT {
         try {
             // The first drains warm up the compilers.
             for (int run = 0; run <= RUNS; run++) {
-                latencyNanos.clear();
+                Window alone = beginWindow(cluster);
                 ProcessorTimes times = new ProcessorTimes();
                 cluster.await().pause(Duration.ofSeconds(5));
-                double idleP99Ms = p99Ms();
                 String idle = times.since();
+                endWindow(cluster);
                 Drain local = drain(cluster, "local", run);
                 long before = proxy.responseBytes();
                 Drain cold = drain(cluster, "cold", run);
                 double fetched = (double) (proxy.responseBytes() - before) / archivedBytes;
                 System.out.printf(
                         "%s: messages a second %.0f from the log, %.0f from the archive; p99 of sends %.0f ms alone, %.0f and %.0f ms"
-                                + " beside those, at %.0f and %.0f sends a second; fetched %.2f times the archived bytes%n",
+                                + " beside those; fetched %.2f times the archived bytes%n",
                         run == 0 ? "warm-up" : "run " + run,
                         local.perSecond,
                         cold.perSecond,
-                        idleP99Ms,
+                        alone.p99Ms(),
                         local.p99Ms,
                         cold.p99Ms,
-                        local.sendsPerSecond,
-                        cold.sendsPerSecond,
                         fetched);
                 System.out.printf("  alone: %s%n  log: %s%n  archive: %s%n", idle, local.processors, cold.processors);
                 assertTrue(fetched >= 0.5 && fetched <= 2, "fetched " + fetched + " times the archived bytes");
@@ -154,12 +164,28 @@ class ArchiveDrainIT {
         for (long i = 0; !stopped.get(); i++) {
             long due = start + (long) (i * 1e9 / perSecond);
             LockSupport.parkNanos(due - System.nanoTime());
+            Window current = window;
+            current.begun.incrementAndGet();
             producer.sendAsync(Message.of("live", bodies.get((int) (i % bodies.size()))))
                     .whenComplete((receipt, cause) -> {
-                        latencyNanos.add(System.nanoTime() - due);
+                        current.latencyNanos.add(System.nanoTime() - due);
                         failure.compareAndSet(null, cause);
                     });
         }
+    }
+
+    /** Begins a window after the producer has had time to work off the delays of the previous one. */
+    private Window beginWindow(LocalCluster cluster) {
+        cluster.await().pause(Duration.ofSeconds(2));
+        endWindow(cluster);
+        window = new Window();
+        return window;
+    }
+
+    private void endWindow(LocalCluster cluster) {
+        Window ended = window;
+        window = new Window();
+        cluster.await().until("the sends have ended", TIMEOUT, () -> ended.latencyNanos.size() == ended.begun.get());
     }
 
     private Drain drain(LocalCluster cluster, String topic, int run) {
@@ -170,7 +196,7 @@ class ArchiveDrainIT {
                 .startAt(StartPosition.EARLIEST)
                 .timeout(TIMEOUT)
                 .open()) {
-            latencyNanos.clear();
+            Window beside = beginWindow(cluster);
             ProcessorTimes times = new ProcessorTimes();
             long start = System.nanoTime();
             int read = 0;
@@ -181,7 +207,9 @@ class ArchiveDrainIT {
             }
             assertEquals(MESSAGES, read);
             double seconds = (System.nanoTime() - start) / 1e9;
-            return new Drain(MESSAGES / seconds, p99Ms(), latencyNanos.size() / seconds, times.since());
+            String processors = times.since();
+            endWindow(cluster);
+            return new Drain(MESSAGES / seconds, beside.p99Ms(), processors);
         }
     }
 
@@ -210,10 +238,5 @@ class ArchiveDrainIT {
             times.replaceAll((name, ms) -> ms - startMs.getOrDefault(name, 0L));
             return times + " ms of processor time in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms";
         }
-    }
-
-    private double p99Ms() {
-        List<Long> sorted = latencyNanos.stream().sorted().toList();
-        return sorted.isEmpty() ? Double.NaN : sorted.get(sorted.size() * 99 / 100) / 1e6;
     }
 }
