@@ -11,6 +11,7 @@ import io.ringmq.raft.install.CopySource;
 import io.ringmq.raft.install.SnapshotInstaller;
 import io.ringmq.raft.rpc.CopyEndpoint;
 import io.ringmq.raft.rpc.RaftTransport;
+import io.ringmq.raft.stats.OldDataPacer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +26,16 @@ final class GroupCopies implements CopyEndpoint, AutoCloseable {
     private final CopySource source;
     private final SnapshotInstaller installer;
     private final RaftTransport transport;
+    private final OldDataPacer pacer;
 
     GroupCopies(
-            NodeImpl node, LongSupplier term, CopySource source, SnapshotInstaller installer, RaftTransport transport) {
+            NodeImpl node,
+            LongSupplier term,
+            CopySource source,
+            SnapshotInstaller installer,
+            RaftTransport transport,
+            OldDataPacer pacer) {
+        this.pacer = pacer;
         this.node = node;
         this.term = term;
         this.source = source;
@@ -62,7 +70,14 @@ final class GroupCopies implements CopyEndpoint, AutoCloseable {
 
     @Override
     public GetFileResponse read(GetFileRequest request) {
-        return source.read(request);
+        GetFileResponse part = source.read(request);
+        // Repairs have no session, and readers wait for them.
+        return request.getReaderId() == 0
+                ? part
+                : part.toBuilder()
+                        .setReadSize(pacer.replicaDelayMs(
+                                request.getReaderId(), part.getData().size()))
+                        .build();
     }
 
     /** Returns whether another replica is copying from this one. */

@@ -71,7 +71,8 @@ final class LogStateMachine extends StateMachineAdapter {
                 Closure done = entries.done();
                 if (done != null) {
                     BatchClosure proposed = (BatchClosure) done;
-                    leadership.stats().quorum().ended(proposed.batch().proposedNanos());
+                    ProposalBatch batch = proposed.batch();
+                    leadership.stats().committed(batch.proposedNanos(), batch.sizeBytes());
                     run.add(proposed);
                 }
                 lastIndex = entries.getIndex();

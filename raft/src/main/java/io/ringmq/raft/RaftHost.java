@@ -267,7 +267,7 @@ public final class RaftHost implements AutoCloseable {
                 storageListener(group, opened, leadership, files));
         storage.limitCacheTo(group.accumulator().maxPendingBytes() / 8);
         nodeOptions.setServiceFactory(storage);
-        nodeOptions.entries(storage);
+        nodeOptions.entries(storage, files.stats());
         group.members().forEach(peer -> transport.connect(JRaftPeers.endpoint(peer)));
         transport.addGate(group.name(), participation);
         onMembersChanged(group, files.repair(), initialMembers(members.get(), participation.founders()));
@@ -420,7 +420,12 @@ public final class RaftHost implements AutoCloseable {
                 new ReplicaCopier.Environment(transport::openCopy, background, System::nanoTime));
         Runnable ready = install == null ? () -> {} : install.ready();
         return new GroupCopies(
-                node, term, source, new SnapshotInstaller(group.name(), target, term, attempts, ready), transport);
+                node,
+                term,
+                source,
+                new SnapshotInstaller(group.name(), target, term, attempts, ready),
+                transport,
+                files.stats().oldData());
     }
 
     private static OriginFile origin(RaftGroupOptions group, GroupFiles files) {

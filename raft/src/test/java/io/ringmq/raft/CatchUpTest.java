@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.raft.LocalCluster.Member;
 import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.raft.snapshot.InstallDirectory;
+import io.ringmq.raft.stats.GroupStats;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CopiedFrames;
 import io.ringmq.store.disk.NioDisk;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +135,31 @@ class CatchUpTest {
             write(cluster, "end");
             assertSame(cluster.leader(), back);
             assertNull(back.installed());
+        }
+    }
+
+    @Test
+    void aCopyYieldsToSlowCommitsAndStillEnds() throws Exception {
+        try (LocalCluster cluster = cluster(Long.MAX_VALUE).startAll()) {
+            Down down = behind(cluster, 250);
+            Member leader = cluster.leader();
+            GroupStats stats = leader.group.stats();
+            long[] latencyNanos = {1};
+            BooleanSupplier produce = () -> {
+                stats.oldData().producing();
+                stats.committed(System.nanoTime() - (latencyNanos[0] += TimeUnit.SECONDS.toNanos(1)), 1);
+                return true;
+            };
+            Polling.staysTrue(200, produce);
+
+            CommitLog copy =
+                    cluster.start(down.node(), down.applier().restarted()).group.log();
+            Polling.until("the copy begins", () -> produce.getAsBoolean() && copy.endOffset() > 1 << 20);
+            long startNanos = System.nanoTime();
+            Polling.until("the copy ends", () -> produce.getAsBoolean() && copy.endOffset() > 250L * BODY_CHARS);
+
+            long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            assertTrue(ms >= 1_500, "24 MiB took only " + ms + " ms");
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,11 @@ public final class SoloRaftGroup implements RaftGroup {
     private final LogApplier applier;
     private final long term;
     private final Candidacy candidacy = new NoCandidacy();
-    private final GroupStats stats = GroupStats.startingNow(Clock.systemUTC(), () -> 0, 1);
+
+    /** The clock of the statistics, which only tests advance. */
+    public final AtomicLong nanos = new AtomicLong();
+
+    private final GroupStats stats = GroupStats.startingNow(Clock.systemUTC(), nanos::get, 1);
     public final FakeIntroductions introductions = new FakeIntroductions();
     /** Members that this group lists but never contacts. */
     public final List<RaftPeer> learners = new ArrayList<>();

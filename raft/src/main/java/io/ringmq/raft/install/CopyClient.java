@@ -3,6 +3,7 @@ package io.ringmq.raft.install;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import io.ringmq.raft.rpc.CopyChannel;
+import io.ringmq.raft.stats.OldDataPacer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,9 @@ final class CopyClient implements AutoCloseable {
     private final CopyRateLimiter rateLimiter;
     private long session = NO_SESSION;
 
+    /** Whether the source has asked for a pause. Small parts then delay its producers less. */
+    private boolean isPaced;
+
     CopyClient(String group, CopyChannel channel, CopyRateLimiter rateLimiter) {
         this.group = group;
         this.channel = channel;
@@ -50,7 +54,7 @@ final class CopyClient implements AutoCloseable {
 
     /** Requests frames, starting at an entry. */
     CompletableFuture<GetFileResponse> log(long fromIndex) {
-        return send(CopyOffer.LOG, fromIndex, logPartBytes());
+        return send(CopyOffer.LOG, fromIndex, isPaced ? PART_BYTES : logPartBytes());
     }
 
     private int logPartBytes() {
@@ -74,10 +78,12 @@ final class CopyClient implements AutoCloseable {
         session = NO_SESSION;
     }
 
-    /** Waits for a requested part, and then as long as the rate limit requires. */
+    /** Waits for a requested part, and then as long as the rate limit and the source require. */
     ByteBuffer awaitPart(CompletableFuture<GetFileResponse> pending) throws IOException, InterruptedException {
-        ByteBuffer bytes = data(await(pending));
-        rateLimiter.acquire(bytes.remaining());
+        GetFileResponse part = await(pending);
+        ByteBuffer bytes = data(part);
+        isPaced = part.getReadSize() > 0;
+        rateLimiter.acquire(bytes.remaining(), Math.min(part.getReadSize(), OldDataPacer.MAX_DELAY_MS));
         return bytes;
     }
 

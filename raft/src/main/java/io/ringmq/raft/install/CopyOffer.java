@@ -30,6 +30,8 @@ import java.nio.ByteBuffer;
  *  GROUP/entries        0          first index  at most   complete frames from this entry on; needs no session
  * </pre>
  *
+ * <p>The field read_size of a response is the pause in milliseconds that the source asks for before the next request.
+ *
  * @param session the session id
  * @param logStart the position before the first entry on disk
  * @param manifest the manifest of the snapshot, up to which entries are served

@@ -29,14 +29,14 @@ final class CopyRateLimiter {
     }
 
     /**
-     * Waits until the previously acquired bytes are within the rate. The time spent processing the new bytes counts
-     * towards their own delay.
+     * Waits until the previously acquired bytes are within the rate, and at least for a pause. The time spent
+     * processing the new bytes counts towards their own delay.
      */
-    void acquire(long bytes) throws InterruptedException {
+    void acquire(long bytes, long pauseMs) throws InterruptedException {
         long now = nanoClock.getAsLong();
         // Unused time is not saved up, so a stalled copy does not run faster afterwards.
         double seconds = (double) bytes / bytesPerSecond;
-        long startNanos = Math.max(freeAtNanos, now);
+        long startNanos = Math.max(freeAtNanos, now + TimeUnit.MILLISECONDS.toNanos(pauseMs));
         freeAtNanos = startNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
         pause(startNanos - now);
     }

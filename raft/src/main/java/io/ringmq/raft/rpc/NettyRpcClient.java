@@ -108,6 +108,7 @@ final class NettyRpcClient implements RpcClient {
                             endpoint,
                             peer -> new ReplicationTracker(
                                     nodeOptions.entries(),
+                                    nodeOptions.stats(),
                                     () -> nodeOptions.notices().acknowledged(peer)))
                     .track(append, callback);
             transport().link(endpoint).send(append, entries, timeoutMs);

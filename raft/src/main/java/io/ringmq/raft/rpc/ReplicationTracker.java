@@ -4,7 +4,10 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.ringmq.raft.rpc.TransportNodeOptions.EntrySource;
+import io.ringmq.raft.stats.GroupStats;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,11 @@ final class ReplicationTracker {
      */
     private static final int IN_FLIGHT_FROM_DISK = 2;
 
+    /** The lag from which a follower yields to producers. A follower that had a short pause catches up at once. */
+    private static final long OLD_MS = 1_000;
+
     private final EntrySource entries;
+    private final GroupStats stats;
     private final Runnable onResponse;
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile long nextIndex;
@@ -28,9 +35,11 @@ final class ReplicationTracker {
     /**
      * Creates a tracker.
      *
+     * @param stats has the age of the entries, and the pace for old ones
      * @param onResponse runs after JRaft has processed a response
      */
-    ReplicationTracker(EntrySource entries, Runnable onResponse) {
+    ReplicationTracker(EntrySource entries, GroupStats stats, Runnable onResponse) {
+        this.stats = stats;
         this.onResponse = onResponse;
         this.entries = entries;
     }
@@ -41,14 +50,16 @@ final class ReplicationTracker {
      */
     Callback track(AppendEntriesRequest request, InvokeCallback callback) {
         nextIndex = request.getPrevLogIndex() + request.getEntriesCount() + 1;
-        return new Callback(callback);
+        return new Callback(callback, request.getData().size());
     }
 
     /** The callback that receives the response to one request. */
     final class Callback implements InvokeCallback {
         private final InvokeCallback callback;
+        private final int bytes;
 
-        private Callback(InvokeCallback callback) {
+        private Callback(InvokeCallback callback, int bytes) {
+            this.bytes = bytes;
             this.callback = callback;
         }
 
@@ -72,8 +83,22 @@ final class ReplicationTracker {
             return result instanceof AppendEntriesResponse response && response.getSuccess();
         }
 
+        /** JRaft sends the next entries when it gets a response, so delaying the response paces the follower. */
         @Override
         public void complete(@Nullable Object result, @Nullable Throwable failure) {
+            boolean isOld = isSuccess(result)
+                    && !entries.isInMemory(nextIndex)
+                    && stats.appends().lagMs(nextIndex - 1) >= OLD_MS;
+            long delayMs = isOld ? stats.oldData().replicaDelayMs(ReplicationTracker.this, bytes) : 0;
+            if (delayMs == 0) {
+                completeNow(result, failure);
+            } else {
+                CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, executor())
+                        .execute(() -> completeNow(result, failure));
+            }
+        }
+
+        private void completeNow(@Nullable Object result, @Nullable Throwable failure) {
             int others = inFlight.decrementAndGet();
             if (isSuccess(result) && !entries.isInMemory(nextIndex)) {
                 int capacity = Math.max(0, IN_FLIGHT_FROM_DISK - others);

@@ -3,6 +3,7 @@ package io.ringmq.raft.rpc;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.ringmq.raft.stats.GroupStats;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public final class TransportNodeOptions extends NodeOptions {
     private final CommitNotifier notices = new CommitNotifier(this::replicators);
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable EntrySource entries;
+    private @Nullable GroupStats stats;
     private volatile boolean started;
 
     public TransportNodeOptions(RaftTransport transport, GroupNode node) {
@@ -64,9 +66,14 @@ public final class TransportNodeOptions extends NodeOptions {
         return notices;
     }
 
-    /** Sets the source of the entries that are sent to followers. Call this before the node is started. */
-    public void entries(EntrySource supply) {
+    /** Sets the source and the pace of the entries that are sent to followers. Call this before the node is started. */
+    public void entries(EntrySource supply, GroupStats groupStats) {
         entries = supply;
+        stats = groupStats;
+    }
+
+    GroupStats stats() {
+        return Objects.requireNonNull(stats);
     }
 
     EntrySource entries() {

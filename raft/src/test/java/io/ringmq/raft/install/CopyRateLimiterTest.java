@@ -16,17 +16,24 @@ class CopyRateLimiterTest {
     @Test
     void aCopyThatIsNoFasterThanTheRateNeverWaits() throws InterruptedException {
         for (int part = 0; part < 3; part++) {
-            rateLimiter.acquire(3_600_000);
+            rateLimiter.acquire(3_600_000, 0);
             nowNanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         }
+    }
+
+    @Test
+    void aCopyWithinItsRatePausesForItsSource() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        rateLimiter.acquire(1, 30);
+        assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(29));
     }
 
     @Test
     void aStalledCopyDoesNotRunFasterAfterwards() throws InterruptedException {
         nowNanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         long startNanos = System.nanoTime();
-        rateLimiter.acquire(30);
-        rateLimiter.acquire(1);
+        rateLimiter.acquire(30, 0);
+        rateLimiter.acquire(1, 0);
         assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(29));
     }
 }

@@ -9,10 +9,15 @@ import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.google.protobuf.ByteString;
+import io.ringmq.raft.Polling;
 import io.ringmq.raft.rpc.TransportNodeOptions.EntrySource;
-import java.util.ArrayDeque;
+import io.ringmq.raft.stats.GroupStats;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
@@ -24,10 +29,12 @@ class ReplicationTrackerTest {
             AppendEntriesResponse.newBuilder().setTerm(2).setSuccess(false).build();
 
     private final List<String> reads = new ArrayList<>();
-    private final ArrayDeque<Runnable> threads = new ArrayDeque<>();
+    private final Queue<Runnable> threads = new ConcurrentLinkedQueue<>();
     private final BlockingLane lane = new BlockingLane(threads::add, 1, 10);
     private long firstInMemory;
     private int completed;
+    private long nowMs;
+    private final GroupStats stats = GroupStats.startingNow(Clock.systemUTC(), () -> nowMs * 1_000_000, 500);
 
     private final ReplicationTracker sent = new ReplicationTracker(
             new EntrySource() {
@@ -42,6 +49,7 @@ class ReplicationTrackerTest {
                     sending.run();
                 }
             },
+            stats,
             () -> {});
 
     /** Sends one entry. */
@@ -54,6 +62,7 @@ class ReplicationTrackerTest {
                 .setPrevLogTerm(1)
                 .setPrevLogIndex(index - 1)
                 .setCommittedIndex(0)
+                .setData(ByteString.copyFrom(new byte[1 << 20]))
                 .addEntries(EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA))
                 .build();
         ReplicationTracker.Callback callback = sent.track(request, new InvokeCallback() {
@@ -91,6 +100,26 @@ class ReplicationTrackerTest {
         assertFalse(callback.canCompleteOnEventLoop(CONSENT), "an answer would overtake another");
         threads.remove().run();
         assertTrue(callback.canCompleteOnEventLoop(CONSENT));
+    }
+
+    @Test
+    void aFollowerThatIsSecondsBehindYieldsToProducers() {
+        firstInMemory = 100;
+        stats.appends().stored(200);
+        nowMs = 999;
+        stats.oldData().producing();
+        stats.committed(0, 1);
+        send(10).complete(CONSENT, null);
+        send(11).complete(CONSENT, null);
+        assertEquals(2, completed);
+
+        nowMs++;
+        send(12).complete(CONSENT, null);
+        send(13).complete(CONSENT, null);
+        assertEquals(3, completed);
+        Polling.until("the pause has ended", () -> !threads.isEmpty());
+        threads.remove().run();
+        assertEquals(4, completed);
     }
 
     @Test

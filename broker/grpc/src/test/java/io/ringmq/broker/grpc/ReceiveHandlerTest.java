@@ -14,14 +14,18 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.cluster.Peers;
 import io.ringmq.broker.grpc.transport.Carrier;
+import io.ringmq.broker.quota.BacklogThrottle;
+import io.ringmq.broker.quota.TestBacklogs;
 import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
+import io.ringmq.raft.Polling;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
+import io.ringmq.raft.stats.OldDataPacer;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.Origin;
@@ -73,6 +77,12 @@ class ReceiveHandlerTest {
     }
 
     private List<String> receive(Carrier carrier, Function<Message, String> shown) {
+        List<String> summary = start(carrier, shown).join();
+        awaitWorker();
+        return summary;
+    }
+
+    private CompletableFuture<List<String>> start(Carrier carrier, Function<Message, String> shown) {
         RingCall call = TestRingCalls.admit(ring, workers, runtime, runtime.nowMs() + 3_000, carrier);
         CompletableFuture<List<String>> response = new CompletableFuture<>();
         Outcome<List<ReceiveMessageResponse>> outcome = Statuses.outcome(
@@ -83,10 +93,12 @@ class ReceiveHandlerTest {
         } catch (RefusedException e) {
             outcome.failed(e);
         }
+        return response;
+    }
+
+    private void awaitWorker() {
         CompletableFuture<Boolean> idle = new CompletableFuture<>();
-        List<String> summary = response.join();
         assertTrue(workers.offer(Origin.of(null, "test:1"), Cost.BOUNDED, () -> idle.complete(true)) && idle.join());
-        return summary;
     }
 
     private static List<String> summary(List<ReceiveMessageResponse> responses, Function<Message, String> shown) {
@@ -96,6 +108,26 @@ class ReceiveHandlerTest {
                         ? response.getStatus().getCode().name()
                         : shown.apply(response.getMessage()))
                 .toList();
+    }
+
+    @Test
+    void aReceiveOfOldMessagesYieldsToProducers() {
+        TestBacklogs.send(ring, "t", 100);
+        TestBacklogs.produceBeyond(ring);
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 0, 1))));
+        ring.timer.advance(BacklogThrottle.OLD_MS);
+        request.setInvisibleDuration(Duration.newBuilder().setSeconds(60));
+        // The pacer lets a reader be this far ahead.
+        for (int messages = 0; messages < 3; ) {
+            messages += receive(Carrier.NONE).size() - 1;
+        }
+
+        CompletableFuture<List<String>> held = start(Carrier.NONE, message -> "");
+        Polling.staysTrue(100, () -> !held.isDone());
+        awaitWorker();
+        ring.timer.advance(OldDataPacer.MAX_DELAY_MS);
+        assertEquals("OK", held.join().get(0));
+        awaitWorker();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.ringmq.broker.filter.MessageFilter;
  * @param deadlineMs the end of its wait for messages, by the same clock
  * @param turnDeadlineMs the end of its wait for a quota, by the same clock
  * @param hasTurn whether it has just waited for its turn within a quota
+ * @param hasYielded whether it has been charged for old messages
  */
 record PendingPop(
         Call call,
@@ -20,8 +21,13 @@ record PendingPop(
         long startMs,
         long deadlineMs,
         long turnDeadlineMs,
-        boolean hasTurn) {
+        boolean hasTurn,
+        boolean hasYielded) {
     PendingPop withTurn(boolean isTurn) {
-        return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, isTurn);
+        return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, isTurn, hasYielded);
+    }
+
+    PendingPop yielded() {
+        return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, hasTurn, true);
     }
 }

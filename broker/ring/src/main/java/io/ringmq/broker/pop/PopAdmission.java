@@ -46,7 +46,8 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
         }
         long nowMs = times.monotonicMs();
         long turnDeadlineMs = nowMs + Math.max(holdMs, Throttle.maxDelayMs(call));
-        service.serve(new PendingPop(call, request, outcome, filter, nowMs, nowMs + holdMs, turnDeadlineMs, false));
+        service.serve(
+                new PendingPop(call, request, outcome, filter, nowMs, nowMs + holdMs, turnDeadlineMs, false, false));
     }
 
     private void check(PopRequest request) {

@@ -103,7 +103,7 @@ final class PopService {
         this.revival = revival;
         this.replays = replays;
         workers = runtime.workers();
-        linger = new PopLinger(runtime.moderation(), polling);
+        linger = new PopLinger(runtime.moderation(), throttle.backlogs(), polling);
     }
 
     void serve(PendingPop pop) {
@@ -145,7 +145,8 @@ final class PopService {
         }
         long popTimeMs = popTimeMs(chosen);
         TakeCallback callback = new TakeCallback(pop, chosen, popTimeMs, attemptNumber);
-        if (quotas == null && linger.hold(pop, chosen, maxBytes, resuming(pop))) {
+        if (linger.holdIfOld(pop, chosen, this::resuming)
+                || (quotas == null && linger.hold(pop, chosen, maxBytes, resuming(pop)))) {
             callback.release();
             return;
         }

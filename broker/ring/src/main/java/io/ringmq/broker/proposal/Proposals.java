@@ -133,6 +133,12 @@ public final class Proposals implements Proposer {
         submit(records, outcome, call::afterPass);
     }
 
+    /** Proposes the messages of a producer, to whom the readers of old data yield. */
+    public void produce(Call call, List<? extends ProposedRecord> records, Outcome<List<ApplyResult>> outcome) {
+        group.stats().oldData().producing();
+        propose(call, records, outcome);
+    }
+
     @Override
     public void propose(List<? extends ProposedRecord> records, Outcome<List<ApplyResult>> outcome) {
         submit(records, outcome, Runnable::run);

@@ -51,6 +51,12 @@ final class PullChecks {
         return fenced.narrow(filter, pull.group(), pull.topic());
     }
 
+    /** Returns the group if its members are known to share its messages, and otherwise the client. */
+    Object consumerOf(PullRequest pull, ClientEndpoint client) {
+        ConsumerProfile profile = groups.profile(pull.group());
+        return profile == null || profile.isBroadcasting() ? client : pull.group();
+    }
+
     private GroupConfig requireGroup(String name) {
         GroupConfig group = topics.group(name);
         if (group == null) {

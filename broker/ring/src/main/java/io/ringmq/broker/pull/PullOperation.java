@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *  requested offset                          next action                        next offset
  *  messages that match                       MESSAGES                           after the last one
  *  a few to the end, on a saturated node     held briefly, and then MESSAGES    after the last one
+ *  old messages, while producers are slow    held, and then MESSAGES            after the last one
  *  messages, none matches                    AGAIN                              after the scanned ones
  *  messages, but no memory for the response  held, and then MESSAGES or AGAIN   with AGAIN: unchanged
  *  messages, but over a quota                held, and then MESSAGES or AGAIN   with AGAIN: unchanged
@@ -109,7 +110,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         this.progress = progress;
         this.reader = reader;
         this.settings = settings;
-        polling = new WaitingPulls(settings.waiting(), reader, runtime);
+        polling = new WaitingPulls(settings, checks, reader, runtime);
         clock = runtime.monotonicClock();
         wallClock = runtime.clock();
         workers = runtime.workers();

@@ -47,6 +47,7 @@ public final class Throttle {
     private final WaitingRequests<Limiter, WaitingRequests.Held> waiting;
     private final Clock clock;
     private final Timer timer;
+    private final BacklogThrottle backlogs;
     private volatile boolean active;
 
     /**
@@ -65,7 +66,14 @@ public final class Throttle {
      * @param maxWaiting the maximum number of pulls and pops that wait for their turn
      * @param clock a monotonic clock
      */
-    public Throttle(QuotaTable table, int maxWaiting, Clock clock, Timer timer, ClientWorkers workers) {
+    public Throttle(
+            QuotaTable table,
+            int maxWaiting,
+            Clock clock,
+            Timer timer,
+            ClientWorkers workers,
+            BacklogThrottle backlogs) {
+        this.backlogs = backlogs;
         this.clock = clock;
         this.timer = timer;
         waiting = new WaitingRequests<>(new WaitingRequests.Bounds(maxWaiting, maxWaiting), timer, workers);
@@ -92,6 +100,11 @@ public final class Throttle {
             case TOPIC -> topics;
             case GROUP -> groups;
         };
+    }
+
+    /** Returns the limit on old messages, which applies with or without quotas. */
+    public BacklogThrottle backlogs() {
+        return backlogs;
     }
 
     /** Returns whether the ring has any quota. If not, requests need not be measured. */

@@ -49,6 +49,7 @@ import io.ringmq.broker.proposal.FeatureLevelGuard;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.pull.PullFeature;
 import io.ringmq.broker.pull.ZoneReplicas;
+import io.ringmq.broker.quota.BacklogThrottle;
 import io.ringmq.broker.quota.QuotaFeature;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.reply.ReplyFeature;
@@ -241,7 +242,8 @@ final class RingFeatures {
                 settings.polling().inTotal(),
                 runtime.monotonicClock(),
                 runtime.timer(),
-                runtime.workers());
+                runtime.workers(),
+                new BacklogThrottle(group, traffic, runtime.clock()));
     }
 
     private TimerFeature makeTimers(RowBudget rows) {

@@ -56,7 +56,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         Outcome<SendResult> admitted =
                 throttle.isActive() ? throttle.admit(call, List.of(send.inflow(messages.size())), outcome) : outcome;
         if (admitted != null) {
-            proposals.propose(call, proposed, admitted.from(results.resultMapper(send, destination, messages, first)));
+            proposals.produce(call, proposed, admitted.from(results.resultMapper(send, destination, messages, first)));
         }
     }
 

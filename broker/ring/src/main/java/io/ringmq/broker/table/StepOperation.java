@@ -88,7 +88,7 @@ public final class StepOperation implements Operation<StepRequest, StepCommitRes
         Outcome<StepCommitResult> admitted =
                 throttle.isActive() ? throttle.admit(call, inflows(step), outcome) : outcome;
         if (admitted != null) {
-            proposals.propose(call, records, results.reportingTo(admitted, step, messages, tableIds, state));
+            proposals.produce(call, records, results.reportingTo(admitted, step, messages, tableIds, state));
         }
     }
 

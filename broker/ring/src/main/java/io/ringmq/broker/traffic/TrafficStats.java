@@ -279,6 +279,14 @@ public final class TrafficStats {
         return perSecond(byTopic.get(topic));
     }
 
+    /** Returns the bytes stored per second in a topic over the last minute, or in all that are counted together. */
+    public double storedBytesPerSecond(String topic) {
+        return byTopic.getOrDefault(topic, storedOverflow)
+                .bytes()
+                .minute(clock.millis())
+                .perSecond();
+    }
+
     private double perSecond(@Nullable FlowCounters counters) {
         return counters == null ? 0 : counters.messages().minute(clock.millis()).perSecond();
     }

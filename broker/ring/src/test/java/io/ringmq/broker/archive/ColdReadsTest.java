@@ -12,12 +12,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringmq.backup.store.Content;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.offset.GroupClient;
+import io.ringmq.broker.quota.TestBacklogs;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.Block;
 import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.stats.OldDataPacer;
 import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
@@ -97,6 +99,17 @@ class ColdReadsTest {
         assertEquals(node.packs().size(), node.fetches, "the blocks of a pack take one request");
         assertEquals(node.status().bytes(), node.ring.ring().archive().fetchedBytes());
         assertEquals(range(0, ALL).stream().filter(offset -> offset % 2 == 1).toList(), node.pullAll("t", 0, "odd"));
+    }
+
+    @Test
+    void pullsOfTheArchiveYieldToProducers() {
+        TestBacklogs.produceBeyond(node.ring);
+        Reply pull = TestBacklogs.untilHeld(() -> node.pull("t", 0));
+        int fetches = node.fetches;
+
+        node.timer.advance(OldDataPacer.MAX_DELAY_MS);
+        pull.response(ResponseCode.SUCCESS);
+        assertEquals(fetches, node.fetches);
     }
 
     @Test
