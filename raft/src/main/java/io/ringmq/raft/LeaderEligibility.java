@@ -4,6 +4,7 @@ import io.ringmq.raft.LeadershipGuards.WatchdogLimits;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ final class LeaderEligibility {
      */
     private static final int FALLBACK_ELECTION_TIMEOUTS = 10;
 
+    /** The same in timeouts that pauses have raised. Ten of those could leave the group without a leader for a minute. */
+    private static final int FALLBACK_RAISED_TIMEOUTS = 3;
+
     /**
      * The number of checks for which a reason must persist, so that a flapping reason does not cause a leader change.
      */
@@ -44,6 +48,7 @@ final class LeaderEligibility {
 
     private final WatchdogLimits limits;
     private final long fallbackAfterMs;
+    private final IntSupplier currentTimeoutMs;
     private final Supplier<@Nullable String> externalReason;
     private final Set<String> withheld = new ConcurrentSkipListSet<>();
     private volatile @Nullable String observedReason;
@@ -62,12 +67,18 @@ final class LeaderEligibility {
     /**
      * Creates an instance.
      *
-     * @param electionTimeoutMs the group's election timeout
+     * @param electionTimeoutMs the group's configured election timeout
+     * @param currentTimeoutMs supplies that timeout as recent pauses have raised it
      * @param externalReason supplies the owner's reason why this node should not lead, or null; it is called on every
      *     check
      */
-    LeaderEligibility(WatchdogLimits limits, int electionTimeoutMs, Supplier<@Nullable String> externalReason) {
+    LeaderEligibility(
+            WatchdogLimits limits,
+            int electionTimeoutMs,
+            IntSupplier currentTimeoutMs,
+            Supplier<@Nullable String> externalReason) {
         this.limits = limits;
+        this.currentTimeoutMs = currentTimeoutMs;
         this.externalReason = externalReason;
         fallbackAfterMs = (long) FALLBACK_ELECTION_TIMEOUTS * electionTimeoutMs;
     }
@@ -116,7 +127,8 @@ final class LeaderEligibility {
         observedReason = reason(observation);
         reasonSinceMs = since(reasonSinceMs, !mayLead(), observation.nowMs);
         leaderlessSinceMs = since(leaderlessSinceMs, !observation.leaderKnown, observation.nowMs);
-        leaderlessTooLong = leaderlessSinceMs >= 0 && observation.nowMs - leaderlessSinceMs >= fallbackAfterMs;
+        long waitMs = Math.max(fallbackAfterMs, (long) FALLBACK_RAISED_TIMEOUTS * currentTimeoutMs.getAsInt());
+        leaderlessTooLong = leaderlessSinceMs >= 0 && observation.nowMs - leaderlessSinceMs >= waitMs;
         return advice == Advice.CONTINUE && observation.leadingTerm != 0 && reasonHasLasted(observation.nowMs)
                 ? Advice.HAND_OVER_INELIGIBLE
                 : advice;

@@ -383,15 +383,17 @@ public final class RaftHost implements AutoCloseable {
     private ParticipationMonitor participation(
             RaftGroupOptions group,
             ParticipationMonitor.LocalReplica replica,
-            NodeImpl node,
+            GroupNode node,
             PeerMonitor contact,
             boolean joins) {
         LeadershipGuards guards = options.guards();
+        int timeoutMs = group.timing().electionTimeoutMs();
         return new ParticipationMonitor(
                 new ParticipationRule(options.self(), replica.origin().directory(), group.members(), joins),
                 replica,
                 node,
-                new LeaderEligibility(guards.watchdog(), group.timing().electionTimeoutMs(), guards.ineligibility()),
+                new LeaderEligibility(
+                        guards.watchdog(), timeoutMs, () -> node.timeoutMs(timeoutMs), guards.ineligibility()),
                 contact,
                 new ParticipationMonitor.Schedule(
                         watchdogExecutor, background, guards.watchdog().checkIntervalMs(), System::nanoTime));

@@ -20,7 +20,9 @@ class LeaderEligibilityTest {
     private static final int ELECTION_TIMEOUT_MS = 500;
 
     private @Nullable String owner;
-    private final LeaderEligibility eligibility = new LeaderEligibility(LIMITS, ELECTION_TIMEOUT_MS, () -> owner);
+    private int currentTimeoutMs = ELECTION_TIMEOUT_MS;
+    private final LeaderEligibility eligibility =
+            new LeaderEligibility(LIMITS, ELECTION_TIMEOUT_MS, () -> currentTimeoutMs, () -> owner);
 
     @Nested
     class ByItsProgress {
@@ -203,6 +205,18 @@ class LeaderEligibilityTest {
             assertTrue(eligibility.mayStand());
             follow(6_000);
             assertFalse(eligibility.mayStand());
+        }
+
+        @Test
+        void anIneligibleNodeLeavesTheOthersTimeAfterPausesHaveRaisedTheTimeout() {
+            owner = "maintenance";
+            currentTimeoutMs = 5_000;
+            follow(0);
+            runChecks(500, 0, 0, false);
+            runChecks(15_000, 0, 0, false);
+            assertFalse(eligibility.mayStand());
+            runChecks(15_500, 0, 0, false);
+            assertTrue(eligibility.mayStand());
         }
 
         @Test

@@ -64,6 +64,11 @@ public final class GroupNode extends NodeImpl {
         return electionTimer.provideTo(() -> super.init(options));
     }
 
+    /** Returns an election timeout as recent pauses have raised it. */
+    public int timeoutMs(int configuredMs) {
+        return detector.timeoutMs(configuredMs);
+    }
+
     FailureDetector detector() {
         return detector;
     }

@@ -51,7 +51,7 @@ public final class TransportNodeOptions extends NodeOptions {
 
     /** Returns the election timeout that suits the pauses of the recent past. */
     public int currentTimeoutMs() {
-        return node.detector().timeoutMs(configuredTimeoutMs());
+        return node.timeoutMs(configuredTimeoutMs());
     }
 
     GroupNode node() {
