@@ -11,6 +11,9 @@ final class CopyRateLimiter {
 
     private static final int POLL_MS = 20;
 
+    /** Pauses do not slow a copy below this share of its rate, because the group lacks a replica meanwhile. */
+    private static final double MIN_SHARE = 0.25;
+
     private final long bytesPerSecond;
     private final LongSupplier nanoClock;
     private final ReentrantLock lock = new ReentrantLock();
@@ -36,8 +39,10 @@ final class CopyRateLimiter {
         long now = nanoClock.getAsLong();
         // Unused time is not saved up, so a stalled copy does not run faster afterwards.
         double seconds = (double) bytes / bytesPerSecond;
-        long startNanos = Math.max(freeAtNanos, now + TimeUnit.MILLISECONDS.toNanos(pauseMs));
-        freeAtNanos = startNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+        long nanos = (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+        long pauseNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(pauseMs), (long) (nanos / MIN_SHARE));
+        long startNanos = Math.max(freeAtNanos, now + pauseNanos);
+        freeAtNanos = startNanos + nanos;
         pause(startNanos - now);
     }
 

@@ -53,6 +53,7 @@ public final class OldDataPacer {
 
     private volatile boolean hasProducer;
     private boolean hasDelayed;
+    private long totalDelayMs;
     private long windowStartNanos;
     private long windowBytes;
     private long windowLatencyNanos;
@@ -149,6 +150,12 @@ public final class OldDataPacer {
         usedUntilNanos.put(reader, nowNanos + delayNanos + Math.min((long) (bytes * 1e9 / rate), MAX_DELAY_NANOS));
         long delayMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(delayNanos));
         hasDelayed |= delayMs > 0;
+        totalDelayMs += delayMs;
         return delayMs;
+    }
+
+    /** Returns the sum of the delays that readers were given. */
+    public synchronized long totalDelayMs() {
+        return totalDelayMs;
     }
 }

@@ -24,8 +24,15 @@ class CopyRateLimiterTest {
     @Test
     void aCopyWithinItsRatePausesForItsSource() throws InterruptedException {
         long startNanos = System.nanoTime();
-        rateLimiter.acquire(1, 30);
+        rateLimiter.acquire(10, 30);
         assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(29));
+    }
+
+    @Test
+    void pausesLeaveACopyAQuarterOfItsRate() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        rateLimiter.acquire(10, TimeUnit.HOURS.toMillis(1));
+        assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(39));
     }
 
     @Test

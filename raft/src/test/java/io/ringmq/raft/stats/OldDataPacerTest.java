@@ -62,6 +62,15 @@ class OldDataPacerTest {
         startReading();
 
         assertEquals(FULL_SPEED, run(5, rate -> 2 + rate));
+        assertEquals(0, pacer.totalDelayMs());
+    }
+
+    @Test
+    void theTotalDelayIsTheTimeThatAReaderHasWaited() {
+        startReading();
+        run(5, rate -> 2 + rate);
+
+        assertEquals(5_000, (double) pacer.totalDelayMs(), 250);
     }
 
     @Test

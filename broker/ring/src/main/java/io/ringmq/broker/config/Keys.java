@@ -227,8 +227,8 @@ final class Keys {
             "64MiB",
             1L << 20,
             16L << 30,
-            "The rate at which a replica that is far behind copies log and state from the leader. It limits the load on"
-                    + " the leader's disk and network.");
+            "The highest rate at which a replica that is far behind copies log and state from the leader. While the copy"
+                    + " delays producers, it slows down to as little as a quarter of this rate.");
 
     static final SettingKey<Integer> ELECTION_TIMEOUT_MS = SettingKey.time(
             "electionTimeoutMs",

@@ -55,6 +55,10 @@ final class ReplicaMetrics {
                 "ringmq_raft_quorum_seconds",
                 "Time from submitting an entry until it is committed and next to be applied.",
                 stats.quorum());
+        samples.counter(
+                "ringmq_old_data_delay_seconds_total",
+                "Delays that backlogs and replicas that catch up were given, so that producers stay fast.",
+                stats.oldData().totalDelayMs() / 1e3);
         latency(samples, "ringmq_store_fsync_seconds", "Duration of each fsync of the log.", stats.fsync());
     }
 
