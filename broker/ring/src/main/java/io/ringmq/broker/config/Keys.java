@@ -237,8 +237,8 @@ final class Keys {
             100,
             60_000,
             "A follower starts an election after this long without contact with the leader. A leader whose port is"
-                    + " closed is replaced at once. The default rises to twice the longest recent pause of a node. A value"
-                    + " that you set stays fixed, unless you also set maxElectionTimeoutMs.");
+                    + " closed is replaced at once. While this key is not set, the timeout rises to twice the longest recent pause"
+                    + " of a node. Any value that you set, even 500, stays fixed unless you also set maxElectionTimeoutMs.");
     static final SettingKey<Integer> MAX_ELECTION_TIMEOUT_MS = SettingKey.time(
             "maxElectionTimeoutMs",
             5_000,
@@ -272,7 +272,7 @@ final class Keys {
             1,
             64,
             "Maximum Raft entries in flight per ring. At the limit, new requests are batched into the next entry."
-                    + " Unless this key is set, a node with saturated processors [waits for larger batches](../adr/0054-a-saturated-node-works-in-batches.md).");
+                    + " Setting any value, even 2, also turns off the [delays of a saturated node](../how-to/monitoring.md#consumers-of-a-busy-node).");
     static final SettingKey<Optional<Long>> MAX_PENDING_BYTES = SettingKey.memory(
             "maxPendingBytes",
             8L << 20,

@@ -88,7 +88,10 @@ final class ReplicaMetrics {
         LeaderHistory leaders = stats.leaders();
         for (LeaderHistory.Cause cause : LeaderHistory.Cause.values()) {
             samples.with("reason", label(cause))
-                    .counter("ringmq_raft_elections_total", "Elections that this replica won.", leaders.won(cause));
+                    .counter(
+                            "ringmq_raft_elections_total",
+                            "Elections that this replica won. The reason timeout includes dead leaders.",
+                            leaders.won(cause));
         }
         samples.counter(
                 "ringmq_raft_leaderless_seconds_total",

@@ -22,11 +22,12 @@ import picocli.CommandLine.Option;
         name = "compare",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts two systems and measures them in alternation, A B B A ..., the other one stopped;",
+            "Starts two systems and measures them in alternation, A B B A ..., the other one paused;",
             "with --deduplication-b or --one-cluster one, of which two topics are measured.",
             "Prints every window, and the ratios with their 95 %% confidence intervals.",
-            "Without --pairs it takes short pairs until the interval is within a tenth, and then does the same at a light",
-            "load. The defaults are then --prime-seconds 0 --steady-seconds 300 --warmup-pairs 0 --warmup-seconds 1 --seconds 3."
+            "Without --pairs it takes at least 8 short pairs, until the ends of the interval are within a tenth of the mean,",
+            "and then does the same at a light load. These defaults then replace the ones below:",
+            "--prime-seconds 0 --steady-seconds 300 --warmup-pairs 0 --warmup-seconds 1 --seconds 3."
         })
 public final class CompareCommand implements Callable<Integer> {
     private static final int COLD_WINDOWS = 4;
