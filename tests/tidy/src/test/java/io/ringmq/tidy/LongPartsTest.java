@@ -70,7 +70,9 @@ class LongPartsTest {
 
     @Test
     void resumesWithThePartThatWasKilled() throws IOException, InterruptedException {
-        assertEquals(new Run(List.of("a", "b"), 137), run("kill -KILL $$", "run_parts"));
+        // The part may run before the script has started the command that copies its output.
+        String killing = "until [ -s $PARTS_DIR/b.log ]; do sleep 0.01; done; kill -KILL $$";
+        assertEquals(new Run(List.of("a", "b"), 137), run(killing, "run_parts"));
         assertEquals(passed("b", "c"), resume());
     }
 
