@@ -32,6 +32,9 @@ public final class ZoneReplicas {
     /** A follower that lags or has no leader for this long stops serving its consumers. */
     static final long GRACE_MS = 1_500;
 
+    /** With a long election timeout, the follower waits for that timeout and this long for the election. */
+    private static final long ELECTION_MS = 1_000;
+
     /** A follower accepts consumers again once it has been healthy for this long. */
     static final long RECOVERY_MS = 5_000;
 
@@ -57,6 +60,7 @@ public final class ZoneReplicas {
     private volatile long newLeaderUntilMs;
     private volatile Timer.@Nullable Timeout checkTask;
 
+    private long lastCheckMs;
     private long lastHealthyMs;
     private long readyFromMs;
 
@@ -76,6 +80,7 @@ public final class ZoneReplicas {
         remoteReadersUntilMs = nowMs;
         localReadersUntilMs = nowMs;
         newLeaderUntilMs = nowMs;
+        lastCheckMs = nowMs;
         lastHealthyMs = nowMs;
         readyFromMs = nowMs + RECOVERY_MS;
     }
@@ -170,11 +175,17 @@ public final class ZoneReplicas {
     }
 
     private void updateHealth(long nowMs) {
+        if (nowMs - lastCheckMs > 2 * CHECK_INTERVAL_MS) {
+            // This process stood still, and has had no chance to hear from its leader.
+            lastHealthyMs += nowMs - lastCheckMs - CHECK_INTERVAL_MS;
+        }
+        lastCheckMs = nowMs;
+        long graceMs = Math.max(GRACE_MS, group.stats().leaders().electionTimeoutMs() + ELECTION_MS);
         boolean isIneligible = !group.candidacy().reasons().isEmpty();
         if (!isIneligible && isCaughtUp.getAsBoolean()) {
             lastHealthyMs = nowMs;
             serves = serves || nowMs >= readyFromMs;
-        } else if (isIneligible || !serves || nowMs - lastHealthyMs > GRACE_MS) {
+        } else if (isIneligible || !serves || nowMs - lastHealthyMs > graceMs) {
             serves = false;
             readyFromMs = nowMs + RECOVERY_MS;
         }

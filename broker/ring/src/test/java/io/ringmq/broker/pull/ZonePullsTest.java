@@ -204,6 +204,28 @@ class ZonePullsTest {
     }
 
     @Test
+    void aFollowerKeepsItsConsumersWhileItWaitsForARaisedElectionTimeout() {
+        group.stats().leaders().followTimeout(() -> 5_000);
+        ring.stepDown();
+        Reply waiting = pull("a", "t", 1, 15_000);
+        pass(6_000);
+        waiting.assertPending();
+        pass(ZoneReplicas.CHECK_INTERVAL_MS);
+        assertEquals(0, suggested(waiting, ResponseCode.PULL_NOT_FOUND));
+    }
+
+    @Test
+    void aFollowerThatWasPausedHasTimeToCatchUp() {
+        group.stats().leaders().recordContact(group.term(), group.log().storedIndex() + 1);
+        group.follow(FIRST);
+        ring.timer.skip(10_000);
+        pass(ZoneReplicas.CHECK_INTERVAL_MS);
+        assertEquals(ownId, suggested("a"));
+        pass(ZoneReplicas.GRACE_MS);
+        assertEquals(BrokerIds.of(FIRST), suggested("a"));
+    }
+
+    @Test
     void laggingFollowerRedirectsItsConsumers() {
         group.stats().leaders().recordContact(group.term(), group.log().storedIndex() + 1);
         group.follow(FIRST);
