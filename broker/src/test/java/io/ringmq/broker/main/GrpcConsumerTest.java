@@ -257,7 +257,8 @@ class GrpcConsumerTest {
         consumer.receive(consumer.pushRequest("lost"));
         assertEquals(List.of(), consumer.receive(consumer.pushRequest("another")));
 
-        List<Message> messages = consumer.receive(consumer.pushRequest("lost"));
+        // The repeat waits in one long poll until the first call can no longer release the batch.
+        List<Message> messages = consumer.receive(consumer.pushRequest("lost").setLongPollingTimeout(millis(10_000)));
         assertEquals(List.of(1, 1), attempts(messages));
         RawConsumer.send(nodes, "ordered", "c");
         assertEquals(Code.OK, consumer.forward(handle(messages.get(0))));
