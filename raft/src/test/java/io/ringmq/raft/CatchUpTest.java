@@ -19,8 +19,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,29 +139,37 @@ class CatchUpTest {
         }
     }
 
+    /**
+     * A copy keeps a quarter of its limit, which is 8 MiB/s here. The producer has a thread of its own, because half a second without a commit ends the pacing.
+     */
     @Test
     void aCopyYieldsToSlowCommitsAndStillEnds() throws Exception {
-        try (LocalCluster cluster = cluster(Long.MAX_VALUE).startAll()) {
+        ScheduledExecutorService producer = Executors.newSingleThreadScheduledExecutor();
+        try (LocalCluster cluster = cluster(32 << 20).startAll()) {
             Down down = behind(cluster, 250);
-            Member leader = cluster.leader();
-            GroupStats stats = leader.group.stats();
-            long[] latencyNanos = {1};
-            BooleanSupplier produce = () -> {
-                stats.oldData().producing();
-                stats.committed(System.nanoTime() - (latencyNanos[0] += TimeUnit.SECONDS.toNanos(1)), 1);
-                return true;
-            };
-            Polling.staysTrue(200, produce);
+            GroupStats stats = cluster.leader().group.stats();
+            var unused =
+                    producer.scheduleWithFixedDelay(() -> commitSlowlyBesideACopy(stats), 0, 10, TimeUnit.MILLISECONDS);
 
             CommitLog copy =
                     cluster.start(down.node(), down.applier().restarted()).group.log();
-            Polling.until("the copy begins", () -> produce.getAsBoolean() && copy.endOffset() > 1 << 20);
+            Polling.until("the copy begins", () -> copy.endOffset() > 1 << 20);
             long startNanos = System.nanoTime();
-            Polling.until("the copy ends", () -> produce.getAsBoolean() && copy.endOffset() > 250L * BODY_CHARS);
+            long startOffset = copy.endOffset();
+            Polling.until("the copy ends", () -> copy.endOffset() > 250L * BODY_CHARS);
 
             long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-            assertTrue(ms >= 1_500, "24 MiB took only " + ms + " ms");
+            long mib = (250L * BODY_CHARS - startOffset) >> 20;
+            assertTrue(ms >= mib * 1_000 / 16, mib + " MiB took only " + ms + " ms");
+        } finally {
+            producer.shutdownNow();
         }
+    }
+
+    private static void commitSlowlyBesideACopy(GroupStats stats) {
+        long latencyMs = stats.oldData().totalDelayMs() > 0 ? 100_000 : 1;
+        stats.oldData().producing();
+        stats.committed(System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(latencyMs), 1);
     }
 
     /**
