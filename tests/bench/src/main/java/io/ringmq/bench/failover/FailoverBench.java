@@ -53,11 +53,12 @@ public final class FailoverBench extends FlushBench {
                         "failover-" + await.clock().millis(), THREADS, 0, pollMs, before, LOAD_AFTER)
                 .run(cluster, client, false, line -> {});
         System.out.printf(
-                "trial %d: gap %.2f s, failed sends %d; %s%s%n",
+                "trial %d: gap %.2f s, failed sends %d; %s; gap before the restart %.2f s%s%n",
                 number + 1,
                 result.gapMs() / 1000.0,
                 result.failedSends(),
                 result.verdict(),
+                result.failoverGapMs() / 1000.0,
                 result.rewinds().isEmpty() ? "" : "; offsets rewound: " + result.rewinds());
         result.failureReasons().forEach((reason, times) -> System.out.println("    " + times + " x " + reason));
         return result;
@@ -65,12 +66,15 @@ public final class FailoverBench extends FlushBench {
 
     private void print(String flush, List<TrialResult> results) {
         List<Long> gaps = results.stream().map(TrialResult::gapMs).sorted().toList();
+        List<Long> failoverGaps =
+                results.stream().map(TrialResult::failoverGapMs).sorted().toList();
         System.out.println();
         System.out.println(
-                "| flush | route poll ms | kills | gap median s | gap max s | acknowledged | lost | duplicates | offset rewinds |");
-        System.out.println("|---|---|---|---|---|---|---|---|---|");
+                "| flush | route poll ms | kills | gap median s | gap max s | acknowledged | lost | duplicates | offset rewinds |"
+                        + " before the restart: gap median s | gap max s |");
+        System.out.println("|---|---|---|---|---|---|---|---|---|---|---|");
         System.out.printf(
-                "| %s | %d | %d | %.2f | %.2f | %d | %d | %d | %d |%n",
+                "| %s | %d | %d | %.2f | %.2f | %d | %d | %d | %d | %.2f | %.2f |%n",
                 flush,
                 pollMs,
                 results.size(),
@@ -79,6 +83,8 @@ public final class FailoverBench extends FlushBench {
                 results.stream().mapToLong(r -> r.verdict().acked()).sum(),
                 results.stream().mapToLong(r -> r.verdict().lost()).sum(),
                 results.stream().mapToLong(r -> r.verdict().duplicates()).sum(),
-                results.stream().mapToLong(r -> r.rewinds().size()).sum());
+                results.stream().mapToLong(r -> r.rewinds().size()).sum(),
+                failoverGaps.get(gaps.size() / 2) / 1000.0,
+                failoverGaps.get(gaps.size() - 1) / 1000.0);
     }
 }

@@ -62,6 +62,7 @@ public record StockTrial(
             return new TrialResult(
                     ledger.verdict(),
                     ledger.longestGapMs(killMs),
+                    ledger.longestGapMs(killMs, killMs + loadAfterKill.toMillis()),
                     ledger.longestPauseMs(killMs),
                     ledger.failedSends(),
                     offsets.rewinds(),

@@ -8,6 +8,7 @@ import java.util.Map;
  * The result of a {@link StockTrial}.
  *
  * @param gapMs longest time without any acknowledgement from the kill on
+ * @param failoverGapMs the same while the killed node is down. Its cold JVM can cause a longer gap when it returns
  * @param pauseMs longest pause from producer to consumer from the kill on
  * @param rewinds committed offsets of the consumer group that went back, in words
  * @param failureReasons why sends failed, and how often
@@ -15,6 +16,7 @@ import java.util.Map;
 public record TrialResult(
         TrialCounts verdict,
         long gapMs,
+        long failoverGapMs,
         long pauseMs,
         long failedSends,
         List<String> rewinds,
