@@ -116,6 +116,8 @@
         <!-- After package, because the tests start the jars of the other modules. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Without the optimizing compiler, the default code cache is only 48 MiB. -->
+          <argLine>-XX:TieredStopAtLevel=${test.compilerLevel} -XX:ReservedCodeCacheSize=240m</argLine>
           <systemPropertyVariables>
             <ringmq.home>${maven.multiModuleProjectDirectory}</ringmq.home>
             <ringmq.cluster.dir>${project.build.directory}/clusters</ringmq.cluster.dir>

@@ -34,7 +34,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(90);
     /**
-     * The system property with the highest JIT level of the brokers' JVMs. Tests set it to 1, because their brokers
+     * The system property with the highest JIT level of the servers' JVMs. Tests set it to 1, because their servers
      * live for seconds, and optimizing would take more processor time than it saves.
      */
     private static final String COMPILER_LEVEL = "ringmq.cluster.compilerLevel";
@@ -155,6 +155,7 @@ public final class LocalCluster implements AutoCloseable {
         if (daemon.name().equals(NAMESERVER)) {
             List<String> options =
                     new ArrayList<>(List.of("-Xms64m", "-Xmx128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
+            options.add(compilerLevel());
             options.addAll(distribution.startOptions(NAMESERVER));
             List<String> arguments = new ArrayList<>(List.of(
                     "--port",
@@ -209,7 +210,7 @@ public final class LocalCluster implements AutoCloseable {
                 "-Xms" + spec.heap(),
                 "-Xmx" + spec.heap(),
                 "-XX:+UseG1GC",
-                "-XX:TieredStopAtLevel=" + Integer.getInteger(COMPILER_LEVEL, BEST_COMPILER_LEVEL),
+                compilerLevel(),
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode",
                 // The sampling of buffers for leaks costs some 3 % of the client threads; tests keep it on.
@@ -218,6 +219,10 @@ public final class LocalCluster implements AutoCloseable {
         return Stream.concat(distribution.brokerFlags().stream(), defaultOptions)
                 .filter(option -> !option.equals("-XX:+UseG1GC") || !environmentChoosesCollector())
                 .toList();
+    }
+
+    private static String compilerLevel() {
+        return "-XX:TieredStopAtLevel=" + Integer.getInteger(COMPILER_LEVEL, BEST_COMPILER_LEVEL);
     }
 
     /** The brokers inherit these variables, and a JVM with two collectors selected does not start. */
