@@ -14,7 +14,7 @@ classes_of() {
     matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT ;;
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
-    security) echo AccessControlIT AccessRolloutIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT ;;
+    security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT ;;
     console) echo ConsoleIT ConsolePagesIT ConsoleActionsIT MonitoringIT ;;
     packages) echo PackageIT SbomIT ManualIT CommandProcessIT ContainerIT ComposeIT ShadedSdkIT ApplicationIT EarlierApplicationsIT RingIT ;;
     aws) echo AwsClusterIT ;;

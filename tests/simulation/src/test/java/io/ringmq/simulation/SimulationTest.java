@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class SimulationTest {
     private static final int MAX_RUNS = 40;
@@ -34,6 +35,7 @@ class SimulationTest {
     private final Catalog catalog = Catalog.all();
 
     @TestFactory
+    @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
     Stream<DynamicTest> plansThatOnceFoundAFaultPass() throws IOException {
         return Files.readAllLines(Path.of("src/test/resources/kept-plans.txt")).stream()
                 .filter(line -> !line.startsWith("#"))

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Destroys all nodes of a ring under every kind of traffic, and restores it from a real S3 server at other addresses. */
+@LongRun
 @ResourceLock(providers = NeedsProcessors.class)
 class BackupIT {
     private static final Duration MAX_LOSS = Duration.ofSeconds(15);
@@ -36,13 +37,11 @@ class BackupIT {
         }
     }
 
-    @LongRun
     @Test
     void aDeletedTopicIsRestoredFromGarage() throws IOException {
         restoreTwice(S3Server.Kind.GARAGE);
     }
 
-    @LongRun
     @Test
     void aDeletedTopicIsRestoredFromSeaweedFs() throws IOException {
         restoreTwice(S3Server.Kind.SEAWEEDFS);

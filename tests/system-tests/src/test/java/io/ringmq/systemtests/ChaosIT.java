@@ -9,12 +9,11 @@ import io.ringmq.chaos.workload.DeliveryPath;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Short campaigns, each fault once; {@code scripts/chaos} runs long ones. */
-@Order(4)
+@LongRun
 @ResourceLock(providers = NeedsProcessors.class)
 class ChaosIT {
 
@@ -34,7 +33,6 @@ class ChaosIT {
     }
 
     @Test
-    @LongRun
     void nothingIsLostWhenLeadersDieAndHang() {
         CampaignResult result =
                 Campaigns.run("chaos", List.of(FaultKind.KILL_LEADER, FaultKind.PAUSE_LEADER, FaultKind.KILL_ALL));
@@ -47,7 +45,6 @@ class ChaosIT {
      * three disks hang, and a node with a failed disk exits.
      */
     @Test
-    @LongRun
     void nothingIsLostWhenDisksHangAndFailAndPowerIsCut() {
         Optional<String> missing = FaultKind.Need.FAILING_DISKS.reasonMissing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
@@ -61,7 +58,6 @@ class ChaosIT {
     }
 
     @Test
-    @LongRun
     void nothingIsLostWhenFilesOfEachKindAreDamaged() {
         List<FaultKind> faults = List.of(
                 FaultKind.TORN_TAIL,

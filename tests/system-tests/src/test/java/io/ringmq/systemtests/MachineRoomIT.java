@@ -5,6 +5,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /** The rings of {@link MachineRoomScenario} need names of their own, so it has a cluster for itself. */
+@LongRun
 class MachineRoomIT {
     @TestFactory
     Stream<DynamicTest> machineRoomAssignmentSurvivesAFailover() {

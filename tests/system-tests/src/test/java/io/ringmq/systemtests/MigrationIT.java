@@ -23,6 +23,7 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
 /** Apache RocketMQ's own servers move to a ring by the steps of docs/how-to/migration.md, under stock clients that are never restarted. */
+@LongRun
 class MigrationIT {
     private static final String SHORT_DELAYS = "messageDelayLevel=1s 1s 1s 2s";
     private static final String FREQUENT_CHECKS = "transactionCheckInterval=1000";
@@ -50,7 +51,6 @@ class MigrationIT {
     }
 
     @Test
-    @LongRun
     void masterAndSlaveMigrateRollBackAndMigrateAgain() {
         try (Migration migration = new Migration(apache(ApacheMode.MASTER_SLAVE))) {
             Applications applications = migration.startApplications("--delay-level 4");
@@ -69,7 +69,6 @@ class MigrationIT {
     }
 
     @Test
-    @LongRun
     void dLedgerMovesWithAccessControl() throws IOException {
         try (Migration migration = new Migration(apache(ApacheMode.DLEDGER).withAccessControl())) {
             migration.old.createTopic(ApacheAccess.FORBIDDEN_TOPIC, 1);
@@ -90,7 +89,6 @@ class MigrationIT {
     }
 
     @Test
-    @LongRun
     void controllerModeMovesWithTheToolKilledInEachStep() throws IOException {
         try (Migration migration = new Migration(apache(ApacheMode.CONTROLLER))) {
             Applications applications =

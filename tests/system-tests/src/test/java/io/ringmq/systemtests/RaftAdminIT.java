@@ -31,18 +31,18 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * An operator moves leaders, restarts nodes and replaces them, on three rings, while a stock producer and the SDK send. No send fails
  * and no message is lost. RaftAdminTest in the broker has the commands that need no clients.
  */
-@Order(6)
+@LongRun
 @ResourceLock(providers = NeedsProcessors.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RaftAdminIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    /** In a long run the stock producer refreshes its routes at the default interval. */
-    private static final Duration ROUTE_POLL = Duration.ofSeconds(LongRun.ENABLED ? 30 : 1);
+    /** The default of the stock producer. */
+    private static final Duration ROUTE_POLL = Duration.ofSeconds(30);
     /** The time after which the stock producer knows of a change. */
-    private static final Duration ROUTES_KNOWN = ROUTE_POLL.plusSeconds(LongRun.ENABLED ? 5 : 2);
+    private static final Duration ROUTES_KNOWN = ROUTE_POLL.plusSeconds(5);
 
-    private static final int TRANSFERS = LongRun.ENABLED ? 100 : 10;
+    private static final int TRANSFERS = 100;
     /** A slow machine refuses some transfers, whereas a ring that cannot transfer leadership refuses most. */
     private static final int MAX_REFUSED = TRANSFERS * 3 / 10;
 
@@ -84,7 +84,6 @@ class RaftAdminIT {
 
     @Test
     @Order(2)
-    @LongRun
     void noSendFailsWhileEveryNodeIsRestarted() {
         underLoad("restarts", null, () -> {
             Outcome restarted = new RollingRestart(admin).run(ROUTES_KNOWN);
@@ -97,11 +96,10 @@ class RaftAdminIT {
         assertEquals(0, verified.exitCode(), verified.toString());
     }
 
-    /** A long run replaces every node, a normal one the leader of a ring. */
     @Test
     @Order(3)
     void noSendFailsWhileNodesAreReplaced() {
-        List<Integer> leaving = LongRun.ENABLED ? List.of(0, 1, 2) : List.of(cluster.awaitLeader(0));
+        List<Integer> leaving = List.of(0, 1, 2);
         underLoad("moves", Duration.ofSeconds(15), () -> leaving.forEach(this::replace));
 
         Outcome status = admin.run("status");

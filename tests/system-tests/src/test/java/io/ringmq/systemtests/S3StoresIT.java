@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests the S3 store against real servers. */
-@LongRun
 class S3StoresIT {
     @Nested
     class Garage extends OnServer {
@@ -18,6 +17,7 @@ class S3StoresIT {
         }
     }
 
+    @LongRun
     @Nested
     class SeaweedFs extends OnServer {
         SeaweedFs() {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Every way to send and to consume, over TLS and as users with the least rights, before and after the leader is killed. */
+@LongRun
 class SecuredClientsIT {
     private static final EntryBody REPLY = allow("Topic:RingMQ_REPLY_TOPIC", "Pub");
     private static final List<String> MODES =
