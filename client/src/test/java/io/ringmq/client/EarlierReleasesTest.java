@@ -30,8 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EarlierReleasesTest {
     private static final Path RELEASES = Path.of("src/test/resources/earlier");
 
-    /** Internal members whose parameters are {@code remoting} classes that no application can obtain. */
-    private static final List<String> MOVED = List.of(
+    /**
+     * Changed members that were not offered to applications: their class is marked {@code @Internal} or nested in one that is not public, or
+     * their parameters are {@code remoting} classes that no application can obtain.
+     */
+    private static final List<String> INTERNAL = List.of(
+            "io.ringmq.client.consumer.Delivery$Progress",
+            "io.ringmq.client.consumer.StartOffsets#fix(io.ringmq.client.route.TopicRouting)",
+            "io.ringmq.client.reader.GroupProgress$Move",
             "io.ringmq.client.call.ClientNetwork#heartbeat(java.util.Collection,io.ringmq.remoting.body.HeartbeatBody)",
             "io.ringmq.client.route.TopicRouting#of(java.lang.String,io.ringmq.remoting.body.TopicRoute)");
 
@@ -54,7 +60,7 @@ class EarlierReleasesTest {
         options.setIgnoreMissingClasses(true);
         options.setErrorOnBinaryIncompatibility(true);
         options.setErrorOnSourceIncompatibility(true);
-        MOVED.forEach(method -> options.addExcludeFromArgument(Optional.of(method), false));
+        INTERNAL.forEach(member -> options.addExcludeFromArgument(Optional.of(member), false));
         JarArchiveComparator comparator = new JarArchiveComparator(JarArchiveComparatorOptions.of(options));
         new IncompatibleErrorOutput(
                         options,
