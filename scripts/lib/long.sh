@@ -63,6 +63,7 @@ build_all() {
 }
 
 run_part() {
+  local faults
   case "$1" in
     normal)
       RINGMQ_REQUIRE_ENGINE=true RINGMQ_REQUIRE_PROMETHEUS=true RINGMQ_REQUIRE_BROWSER=true RINGMQ_REQUIRE_NODE=true \
@@ -72,9 +73,14 @@ run_part() {
     simulation) scripts/simulate --seconds=600 --jobs=2 ;;
     chaos)
       scripts/chaos --minutes 30
-      ! scripts/chaos --list | grep 'not here' || return "$PART_INCOMPLETE"
+      faults=$(scripts/chaos --list)
+      ! grep 'not here' <<<"$faults" || return "$PART_INCOMPLETE"
       ;;
-    kubernetes) scripts/kubernetes-test ;;
+    kubernetes)
+      # A cluster that is still up has the images of an earlier build.
+      scripts/kubernetes-test down
+      scripts/kubernetes-test
+      ;;
     aws) cloudformation/test/check long; run_system_tests aws ;;
     *) run_system_tests "$1" ;;
   esac
@@ -102,7 +108,7 @@ run_built_tests() {
 require_no_skipped_tests() {
   local reports skipped
   mapfile -t reports < <(find . -path '*/target/*-reports/TEST-*.xml' -newer "$1")
-  if [ ${#reports[@]} -eq 0 ]; then
+  if [ ${#reports[@]} -eq 0 ] || ! grep -qE '<testsuite .* tests="[1-9]' "${reports[@]}"; then
     echo "No test has run."
     return "$PART_INCOMPLETE"
   fi

@@ -15,9 +15,12 @@ ensure_toolchain() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${missing[@]}" >/dev/null
 }
 
-# Removes our jars that a build of another version has left behind: class paths name directories, and would have both.
+# Removes the jars that a build of other versions has left behind, ours and those of libraries: class paths name directories, and would have both.
 remove_other_versions() {
-  local version jar
+  local version jar lib
+  for lib in {*,*/*,*/*/*,*/*/*/*}/target/lib; do
+    if [ pom.xml -nt "$lib" ] || [ "${lib%/target/lib}/pom.xml" -nt "$lib" ]; then rm -rf "$lib"; fi
+  done
   version=$(sed -n 's/^  <version>\(.*\)<\/version>/\1/p' pom.xml)
   for jar in {*,*/*,*/*/*}/target/{,lib/}ringmq-*.jar; do
     case "$jar" in *"-$version"[.-]*) ;; *) rm -f "$jar" ;; esac
