@@ -8,6 +8,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -126,6 +128,15 @@ public final class GroupNode extends NodeImpl {
         leaders.recordContact(request.getTerm(), request.getCommittedIndex());
         detector.onRequest(request.getServerId(), request.getTerm());
         return super.handleAppendEntriesRequest(commitThrottle.throttle(request), done);
+    }
+
+    @Override
+    public Message handleRequestVoteRequest(RequestVoteRequest request) {
+        Message response = super.handleRequestVoteRequest(request);
+        if (response instanceof RequestVoteResponse vote && !vote.getGranted() && vote.getTerm() == request.getTerm()) {
+            electionTimer.onRival(request.getServerId(), request.getTerm());
+        }
+        return response;
     }
 
     @Override

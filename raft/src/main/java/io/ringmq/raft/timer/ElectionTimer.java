@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The election timer of one JRaft node. It expires early once the leader is dead. Thread-safe. */
+/** The election timer of one JRaft node, and its timer for votes. They expire early once the leader is dead. Thread-safe. */
 public final class ElectionTimer implements Timer {
     /** JRaft asks a static factory for its timers, on the thread that starts the node. */
     private static final ThreadLocal<@Nullable ElectionTimer> STARTING = new ThreadLocal<>();
@@ -21,6 +21,7 @@ public final class ElectionTimer implements Timer {
     private final LongSupplier term;
     private @Nullable SharedTimer shared;
     private @Nullable Scheduled pending;
+    private @Nullable Scheduled pendingVote;
 
     public ElectionTimer(FailureDetector detector, LongSupplier term) {
         this.detector = detector;
@@ -49,6 +50,12 @@ public final class ElectionTimer implements Timer {
         return timer;
     }
 
+    /** Returns the timer that ends a candidacy of the node that this thread is starting. */
+    static Timer forVotesOfStartingNode(SharedTimer shared) {
+        ElectionTimer timer = STARTING.get();
+        return timer == null ? shared : timer.new VoteTimer(shared);
+    }
+
     @Override
     public synchronized Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
         long delayMs = detector.electionDelayMs(term.getAsLong(), unit.toMillis(delay));
@@ -63,9 +70,37 @@ public final class ElectionTimer implements Timer {
         }
     }
 
+    /** Ends this node's candidacy early, if a rival in the same term has split the vote for a dead leader's successor. */
+    public synchronized void onRival(String rival, long rivalTerm) {
+        if (pendingVote != null) {
+            pendingVote.expireWithin(detector.splitVoteDelayMs(rival, rivalTerm));
+        }
+    }
+
     /** Does nothing, because JRaft cancels its timeout itself. */
     @Override
     public Set<Timeout> stop() {
         return Set.of();
+    }
+
+    private final class VoteTimer implements Timer {
+        private final SharedTimer timer;
+
+        VoteTimer(SharedTimer timer) {
+            this.timer = timer;
+        }
+
+        @Override
+        public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
+            synchronized (ElectionTimer.this) {
+                pendingVote = timer.newTimeout(task, delay, unit);
+                return pendingVote;
+            }
+        }
+
+        @Override
+        public Set<Timeout> stop() {
+            return Set.of();
+        }
     }
 }

@@ -194,4 +194,15 @@ public final class FailureDetector {
         }
         return usualMs;
     }
+
+    /**
+     * Returns how long this node remains a candidate once it knows of a rival in its term. The dead leader cannot decide between them, so one of them
+     * stands again at once, and the other when that election should be over.
+     */
+    synchronized long splitVoteDelayMs(String rival, long term) {
+        if (!isLeaderDead(term - 1)) {
+            return Long.MAX_VALUE;
+        }
+        return self.compareTo(rival) < 0 ? 0 : 3 * TURN_MS;
+    }
 }

@@ -72,7 +72,7 @@ public final class ScheduledTimerFactory implements RaftTimerFactory {
 
     @Override
     public Timer getVoteTimer(boolean shared, String name) {
-        return timer;
+        return ElectionTimer.forVotesOfStartingNode(timer);
     }
 
     @Override

@@ -189,6 +189,19 @@ class FailureDetectorTest {
                         .size());
     }
 
+    @Test
+    void afterASplitVoteForADeadLeadersSuccessorOneRivalStandsAgainAtOnce() {
+        FailureDetector rival = detector("ring-0", "b", MAX_MS);
+        for (FailureDetector each : List.of(detector, rival)) {
+            each.onRequest("leader", 1);
+            assertEquals(Long.MAX_VALUE, each.splitVoteDelayMs("c", 2), "a live leader can still vote");
+            each.onRefused("leader");
+            assertEquals(Long.MAX_VALUE, each.splitVoteDelayMs("c", 3), "only the first election is hurried");
+        }
+        assertEquals(0, detector.splitVoteDelayMs("b", 2));
+        assertEquals(180, rival.splitVoteDelayMs("a", 2));
+    }
+
     /** Returns the times after the leader's death at which the election timer expires early. */
     private List<Long> turns(String group, String self) {
         detector = detector(group, self, MAX_MS);
