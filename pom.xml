@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ringmq</groupId>
   <artifactId>ringmq</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>RingMQ</name>
   <description>A Raft-replicated message broker cluster, compatible with Apache RocketMQ on the wire</description>
@@ -70,7 +70,7 @@
     <test.heap>1g</test.heap>
     <!-- Unit tests end before the optimizing compiler has paid for its processor time; long runs use it. -->
     <test.compilerLevel>1</test.compilerLevel>
-    <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
