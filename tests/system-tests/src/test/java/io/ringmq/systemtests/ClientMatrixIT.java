@@ -14,6 +14,7 @@ import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.AwaitException;
+import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.EventLog;
 import io.ringmq.cluster.process.EventProcess;
@@ -26,12 +27,12 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.systemtests.MatrixCell.State;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,6 +66,7 @@ class ClientMatrixIT {
     /** One queue under the ring's name and one under the standby name. More would hide short pauses of one of them. */
     static final int FEED_QUEUES = 2;
 
+    private static final int ROUNDS = Integer.getInteger("ringmq.matrix.rounds", 1);
     private static final Duration AT_REST = Duration.ofSeconds(LONG ? 20 : 4);
     private static final Duration FAULT =
             Duration.ofSeconds(Integer.getInteger("ringmq.matrix.seconds", LONG ? 36 : 9));
@@ -152,12 +154,13 @@ class ClientMatrixIT {
         boolean network = columns.stream().anyMatch(MatrixColumn::needsNetwork)
                 && FaultKind.Need.NETWORK.reasonMissing().isEmpty();
         try (Namespaces namespaces = network ? Namespaces.create() : null;
-                ClusterHarness harness = ClusterHarness.start(oneAddress ? "matrix-one-address" : "matrix", spec -> {
-                    ClusterSpec customized = spec.withBrokerKey("transactionCheckInterval", CHECK_INTERVAL_MS)
-                            .withBrokerKey("stopDrainSec", "35");
-                    customized = oneAddress ? customized.withOneAddress() : customized;
-                    return namespaces == null ? customized : customized.withPlacement(namespaces.placement());
-                })) {
+                ClusterHarness harness =
+                        ClusterHarness.start(oneAddress ? "matrix-one-address" : "matrix", servers(), spec -> {
+                            ClusterSpec customized = spec.withBrokerKey("transactionCheckInterval", CHECK_INTERVAL_MS)
+                                    .withBrokerKey("stopDrainSec", "35");
+                            customized = oneAddress ? customized.withOneAddress() : customized;
+                            return namespaces == null ? customized : customized.withPlacement(namespaces.placement());
+                        })) {
             LocalCluster cluster = harness.cluster();
             List.of(TOPIC, TRANSACTIONS, REQUESTS).forEach(topic -> cluster.createTopic(topic, QUEUES));
             try {
@@ -165,12 +168,14 @@ class ClientMatrixIT {
                 FaultContext arena = new FaultContext(
                         cluster, namespaces, null, line -> System.out.println("matrix: " + line), () -> 0);
                 during(MatrixColumn.REST, harness, arena, oneAddress);
-                columns.stream()
+                Collections.nCopies(ROUNDS, columns).stream()
+                        .flatMap(List::stream)
                         .filter(column -> column != MatrixColumn.REST && (network || !column.needsNetwork()))
                         .forEach(column -> during(column, harness, arena, oneAddress));
                 stopSending(cluster.await());
                 Map<String, Place> stored = read(harness);
-                report(harness, stored);
+                new MatrixReport(books, states, stored)
+                        .write(cluster.spec().dir().resolve("matrix.md"));
                 problems.addAll(new MatrixVerdict(books, states, stored).problems());
                 assertEquals(List.of(), problems, () -> String.join("\n", problems));
             } finally {
@@ -180,6 +185,11 @@ class ClientMatrixIT {
         assumeTrue(
                 network || columns.stream().noneMatch(MatrixColumn::needsNetwork),
                 "skipped: the faults of the network need root and ip");
+    }
+
+    private static Distribution servers() {
+        String checkout = System.getProperty("ringmq.matrix.servers");
+        return checkout == null ? Distribution.fromSystemProperty() : new Distribution(Path.of(checkout));
     }
 
     /** The location of a message. */
@@ -338,37 +348,5 @@ class ClientMatrixIT {
             stored.putIfAbsent(
                     event.get("id"), new Place(Integer.parseInt(event.get("queue")), event.number("offset")));
         }
-    }
-
-    /** Prints one table for each client, and saves it with the reasons of failures next to the cluster's logs. */
-    private void report(ClusterHarness harness, Map<String, Place> stored) throws IOException {
-        StringBuilder tables = new StringBuilder();
-        StringBuilder reasons = new StringBuilder("\nWhy sends failed, each with the first message:\n\n");
-        books.forEach((client, book) -> {
-            tables.append("\n### ").append(client).append("\n\n| way");
-            states.forEach(state -> tables.append(" | ").append(state.name()));
-            tables.append(" |\n|").append("---|".repeat(states.size() + 1)).append('\n');
-            book.byWay().forEach((mode, sends) -> {
-                tables.append("| ").append(mode);
-                states.forEach(state -> tables.append(" | ").append(MatrixCell.of(state, sends, stored)));
-                tables.append(" |\n");
-            });
-            book.consumers().forEach((mode, receipts) -> {
-                tables.append("| consumer ").append(mode);
-                states.forEach(state -> tables.append(String.format(
-                        Locale.ROOT,
-                        " | %.1f s",
-                        receipts.longestQueueGap(state.fromMs(), state.toMs()).ms() / 1e3)));
-                tables.append(" |\n");
-            });
-            book.reasons()
-                    .forEach((reason, id) -> reasons.append("* ")
-                            .append(id)
-                            .append(' ')
-                            .append(reason)
-                            .append('\n'));
-        });
-        System.out.println(tables);
-        Files.writeString(harness.cluster().spec().dir().resolve("matrix.md"), tables.append(reasons));
     }
 }

@@ -50,21 +50,26 @@ final class ClusterHarness implements AutoCloseable {
      * @param name the name of the directory; {@code changes} derives the test's cluster shape from the default one
      */
     static ClusterHarness start(String name, UnaryOperator<ClusterSpec> changes) {
-        return startPlaced(name, usual -> Ports.next(changes.apply(usual)));
+        return start(name, Distribution.fromSystemProperty(), changes);
+    }
+
+    /** Starts a cluster with the servers of another build. Its stock clients are those of this build. */
+    static ClusterHarness start(String name, Distribution servers, UnaryOperator<ClusterSpec> changes) {
+        return startPlaced(name, servers, usual -> Ports.next(changes.apply(usual)));
     }
 
     /** Starts a cluster that registers with another nameserver besides its own. */
     static ClusterHarness startBeside(String name, String nameserver, UnaryOperator<ClusterSpec> changes) {
-        return startPlaced(name, usual -> {
+        return startPlaced(name, Distribution.fromSystemProperty(), usual -> {
             ClusterSpec spec = Ports.next(changes.apply(usual));
             return spec.withBrokerKey("namesrvAddr", nameserver + ";" + spec.namesrvAddress());
         });
     }
 
-    private static ClusterHarness startPlaced(String name, UnaryOperator<ClusterSpec> changes) {
+    private static ClusterHarness startPlaced(String name, Distribution servers, UnaryOperator<ClusterSpec> changes) {
         Await await = new Await(Clock.systemUTC());
         ClusterSpec spec = changes.apply(usualSpec(name, await));
-        ClusterHarness harness = new ClusterHarness(LocalCluster.start(spec, Distribution.fromSystemProperty(), await));
+        ClusterHarness harness = new ClusterHarness(LocalCluster.start(spec, servers, await));
         harness.cluster.awaitAllRegistered();
         return harness;
     }
@@ -105,7 +110,7 @@ final class ClusterHarness implements AutoCloseable {
     /** Returns the stock programs of a release for this cluster. */
     StockClient stock(StockRelease version) {
         StockClient client = new StockClient(
-                cluster.distribution(),
+                Distribution.fromSystemProperty(),
                 version,
                 cluster.spec().namesrvAddress(),
                 cluster.spec().dir().resolve("client-" + version));
