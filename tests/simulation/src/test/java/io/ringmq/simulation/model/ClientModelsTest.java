@@ -30,10 +30,23 @@ class ClientModelsTest {
     @Test
     void offsetMovesBackOnlyToALateCommit() {
         CommitModel commits = new CommitModel();
-        commits.begin(1);
+        commits.begin(1, () -> true);
         commits.arrived(1);
-        commits.begin(2);
-        commits.begin(3);
+        commits.begin(2, () -> true);
+        commits.begin(3, () -> true);
+        commits.queried(3);
+        commits.queried(2);
+        assertViolates(commits, () -> commits.queried(1), "offset 1 after offset 2");
+    }
+
+    @Test
+    void commitThatAQueryHasShownIsLateOnlyIfAFollowerMayRepeatIt() {
+        CommitModel commits = new CommitModel();
+        commits.begin(1, () -> true);
+        commits.queried(1);
+        commits.begin(2, () -> false);
+        commits.queried(2);
+        commits.begin(3, () -> true);
         commits.queried(3);
         commits.queried(2);
         assertViolates(commits, () -> commits.queried(1), "offset 1 after offset 2");
@@ -42,11 +55,11 @@ class ClientModelsTest {
     @Test
     void queryReflectsACommitThatHasArrivedUnlessTheRingHasLostIt() {
         CommitModel commits = new CommitModel();
-        commits.begin(1);
+        commits.begin(1, () -> true);
         commits.arrived(1);
         commits.lost();
         commits.queried(-1);
-        commits.begin(2);
+        commits.begin(2, () -> true);
         commits.arrived(2);
         assertViolates(commits, () -> commits.queried(-1), "offset -1 after offset 2");
     }

@@ -129,7 +129,9 @@ public final class Commits implements Workload {
             catchUp(replica);
             return;
         }
-        model.begin(++offset);
+        // After a restore, a query may show the same offset from an earlier commit.
+        long term = restartOffset < 0 ? termLedBy(replica) : 0;
+        model.begin(++offset, () -> term > 0 && term == termLedBy(replica));
         Command commit = Command.request(
                 RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader(GROUP, TOPIC, 0, offset));
         switch (random.nextInt(4)) {
