@@ -51,11 +51,17 @@ final class DeletedMessages {
     DeletedMessages(Simulation simulation) {
         cluster = simulation.cluster;
         model = simulation.model(RetentionModel.class);
-        // A backup may come from any replica.
-        simulation
-                .model(Restores.class)
-                .onRestore(restore -> untilLeader.values().forEach(losses -> losses.forEach(model::lost)));
+        simulation.model(Restores.class).onRestore(this::restored);
         keepObserving();
+    }
+
+    /** A backup may come from any replica of its ring. */
+    private void restored(Restores.Restore restore) {
+        cluster.rings.stream()
+                .filter(ring -> ring.name.equals(restore.ring()))
+                .flatMap(ring -> ring.replicas.stream())
+                .flatMap(replica -> untilLeader.getOrDefault(replica, List.of()).stream())
+                .forEach(model::lost);
     }
 
     /** Reads the messages in the segments that Raft no longer needs. */

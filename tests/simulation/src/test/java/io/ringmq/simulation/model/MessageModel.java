@@ -28,7 +28,7 @@ public final class MessageModel implements Restores.Listener {
     private final Map<Subscription, Set<String>> received = new LinkedHashMap<>();
     private final Map<String, Predicate<String>> filters = new HashMap<>();
     private final Map<String, String> rings = new HashMap<>();
-    private final Set<String> skipping = new HashSet<>();
+    private final Map<String, Set<String>> skippedRings = new HashMap<>();
     private final Set<String> deleted = new HashSet<>();
 
     /** The sends that had ended at the last backup. */
@@ -56,9 +56,9 @@ public final class MessageModel implements Restores.Listener {
         filters.put(group, selected);
     }
 
-    /** Records that a group whose offsets the ring does not have may skip messages from now on. */
-    public void maySkip(String group) {
-        skipping.add(group);
+    /** Records that a group whose offsets a ring does not have may skip its messages from now on. */
+    public void maySkip(String group, String ring) {
+        skippedRings.computeIfAbsent(group, absent -> new HashSet<>()).add(ring);
     }
 
     /** Records that the messages whose sends have begun may have been deleted with their topic. */
@@ -71,7 +71,9 @@ public final class MessageModel implements Restores.Listener {
     }
 
     private boolean isOwed(String group, String text) {
-        return selects(group, text) && !skipping.contains(group) && !deleted.contains(text);
+        Set<String> skipped = skippedRings.getOrDefault(group, Set.of());
+        boolean maySkip = rings.containsKey(text) ? skipped.contains(rings.get(text)) : !skipped.isEmpty();
+        return selects(group, text) && !maySkip && !deleted.contains(text);
     }
 
     public long count(Outcome outcome) {

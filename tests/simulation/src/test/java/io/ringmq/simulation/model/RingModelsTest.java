@@ -31,6 +31,19 @@ class RingModelsTest {
     }
 
     @Test
+    void aGroupWithItsOwnOffsetsMaySkipOnlyInTheRestoredRing() {
+        MessageModel model = new MessageModel();
+        Consumer<String> unused = model.subscribe("g", "t");
+        model.maySkip("g", "ring");
+        for (String ring : List.of("ring", "other")) {
+            model.sent("t", ring, MessageModel.Outcome.ACKNOWLEDGED);
+            model.storedIn(ring, ring);
+        }
+
+        assertEquals(List.of("g has not received other, which was acknowledged"), model.missing(new RetentionModel()));
+    }
+
+    @Test
     void onlyOffsetsBeyondTheBackupAreUsedAgain() {
         QueueModel model = new QueueModel();
         model.read(QUEUE, 0, "kept", 1);

@@ -76,15 +76,15 @@ public final class Commits implements Workload {
     }
 
     private void deleted(Deletions.Deletion deletion) {
-        lost();
         if (deletion.ring().equals(ring.name)) {
+            lost();
             restartOffset = Math.max(restartOffset, 0);
         }
     }
 
     private void restored(Restores.Restore restore) {
-        lost();
         if (restore.ring().equals(ring.name)) {
+            lost();
             restartOffset = restore.ends().applyAsLong(TOPIC, 0);
             wasRestored = true;
             readOffset = restartOffset;

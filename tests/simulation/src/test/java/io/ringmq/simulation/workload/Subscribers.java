@@ -127,8 +127,8 @@ final class Subscribers {
             if (broadcast) {
                 builder.broadcast();
                 // The ring does not know these offsets, so it cannot move them back.
-                simulation.model(Deletions.class).onDeletion(topic, deletion -> messages.maySkip(receiver));
-                simulation.model(Restores.class).onRestore(restore -> messages.maySkip(receiver));
+                simulation.model(Deletions.class).onDeletion(topic, gone -> messages.maySkip(receiver, gone.ring()));
+                simulation.model(Restores.class).onRestore(restore -> messages.maySkip(receiver, restore.ring()));
             }
             PushConsumer unused = builder.start();
         }
