@@ -124,8 +124,9 @@ public final class GrpcSends implements Workload {
             outcomes.sent(topic, text, Outcome.ACKNOWLEDGED);
             locate(text, send, result.getOffset(), beganMs, scheduler.millis());
         } else {
-            outcomes.sent(topic, text, GrpcRequests.isUnknown(result.getStatus()) ? Outcome.UNKNOWN : Outcome.REJECTED);
-            send.failed();
+            boolean rejected = !GrpcRequests.isUnknown(result.getStatus());
+            outcomes.sent(topic, text, rejected ? Outcome.REJECTED : Outcome.UNKNOWN);
+            send.failed(rejected);
         }
     }
 
