@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains a group's offset during pulls: commits the offset that a pull carries, and notifies consumers of an
  * operator's reset. A reset is pending until a consumer commits the new offset, or pulls at it, in which case the
- * leader commits on its behalf. A consumer is notified once per connection, so one that stores its offsets elsewhere
- * can continue where it chooses. Thread-safe.
+ * leader commits on its behalf. Thread-safe.
  */
 final class PullProgress {
     /** The value that means that the consumer needs no redirect. */
     static final long NONE = -1;
+
+    /**
+     * The number of times that a connection is notified of one reset. A notice is lost if its pull has timed out, but a
+     * consumer that stores its offsets elsewhere must be able to continue where it chooses.
+     */
+    private static final int NOTICES = 16;
 
     private final Proposals proposals;
     private final SharedState offsets;
@@ -47,7 +52,11 @@ final class PullProgress {
      *
      * @param epoch tells the reset from an earlier one to the same offset, as when a topic is recreated twice
      */
-    private record Redirect(long offset, long epoch, String endpointId) {}
+    private record Redirect(long offset, long epoch, String endpointId, int noticesLeft) {
+        Redirect withNoticesLeft(int count) {
+            return new Redirect(offset, epoch, endpointId, count);
+        }
+    }
 
     PullProgress(Proposals proposals, SharedState offsets, OffsetCommits commits) {
         this.proposals = proposals;
@@ -72,12 +81,17 @@ final class PullProgress {
             }
             return NONE;
         }
-        Redirect now = new Redirect(
+        Redirect first = new Redirect(
                 reset.offset(),
                 offsets.progressEpoch(pull.group(), pull.topic()),
-                call.client().id());
-        Redirect before = redirects.put(Target.of(pull), now);
-        return reset.offset() == fromOffset || now.equals(before) ? NONE : reset.offset();
+                call.client().id(),
+                NOTICES);
+        Redirect before = redirects.getOrDefault(Target.of(pull), first);
+        int left = before.withNoticesLeft(NOTICES).equals(first) ? before.noticesLeft() : NOTICES;
+        boolean isDue = left > 0 && reset.offset() != fromOffset;
+        // A follower learns only later that the reset is complete, and must not send the consumer back meanwhile.
+        redirects.put(Target.of(pull), first.withNoticesLeft(isDue ? left - 1 : 0));
+        return isDue ? reset.offset() : NONE;
     }
 
     void disconnected(ClientEndpoint client) {

@@ -132,14 +132,24 @@ class ProgressHandlersTest {
     }
 
     @Test
-    void consumerThatIgnoresTheResetIsNotifiedOnce() {
+    void consumerThatIgnoresEveryNoticeIsServedInTheEnd() {
         reset(0, 1L, -1, true);
         FakeConnection other = new FakeConnection(50_002);
         assertMovedTo(1, pull(3, ring.connection));
-        assertMovedTo(1, pull(4, other));
+        for (int notice = 0; notice < 16; notice++) {
+            assertMovedTo(1, pull(4, other));
+        }
         assertEquals(ResponseCode.SUCCESS, pull(4, other).code());
         commit("cg", 0, 5);
         assertEquals(5, committed("cg", 0), "and its commits count again");
+    }
+
+    @Test
+    void consumerWhosePullWithTheNoticeTimedOutIsNotifiedAgain() {
+        reset(0, 1L, -1, true);
+        assertMovedTo(1, pull(4, ring.connection));
+        assertMovedTo(1, pull(4, ring.connection));
+        assertEquals(ResponseCode.SUCCESS, pull(1, ring.connection).code());
     }
 
     @Test
