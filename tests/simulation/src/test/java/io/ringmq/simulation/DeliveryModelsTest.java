@@ -235,6 +235,14 @@ class DeliveryModelsTest {
         assertFinds(groups.forbidden(retention), "skips offset 0", "needs a higher epoch");
     }
 
+    @Test
+    void orderedConsumerSkipsNothingAfterARewind() {
+        for (int offset : new int[] {0, 1, 2, 0, 2}) {
+            group.calledInOrder(QUEUE, offset, "one", 1, true, 0);
+        }
+        assertFinds(groups.forbidden(retention), "skips offset 1");
+    }
+
     private PopModel.Popped popped(String text) {
         pops.sent(text, group, 1, 0);
         return pops.received(text, 0, 0, 100, 1);

@@ -24,6 +24,9 @@ record Plan(long seed, List<String> workloads, List<String> faults, int steps, L
     /** The mean pauses between two faults of one kind. */
     private static final List<Integer> STEPS_BETWEEN_FAULTS = List.of(20, 50, 100, 100, 250);
 
+    /** The shortest faults of plans. The longest last 256 times as long, and so outlast any timeout in some plans. */
+    private static final List<Integer> SHORTEST_FAULTS_MS = List.of(100, 100, 100, 1_000);
+
     Plan(long seed, List<String> workloads, List<String> faults, int steps) {
         this(seed, workloads, faults, steps, List.of());
     }
@@ -52,6 +55,12 @@ record Plan(long seed, List<String> workloads, List<String> faults, int steps, L
     /** Returns the mean pause between two occurrences of a fault. */
     int stepsBetween(String fault) {
         return Simulation.oneOf(STEPS_BETWEEN_FAULTS, random(seed, "rate of " + fault));
+    }
+
+    /** Returns the duration of a fault, so that faults end before, at and after the timeouts of Raft and of clients. */
+    long faultDurationMs(RandomGenerator timing) {
+        int shortestMs = Simulation.oneOf(SHORTEST_FAULTS_MS, random(seed, "length of faults"));
+        return (long) (shortestMs * Math.pow(2, timing.nextDouble(8)));
     }
 
     /** Returns this plan without the workloads and faults of these names. */

@@ -170,8 +170,7 @@ public final class Simulation {
             return;
         }
         String occurrence = name + ":" + occurrences.merge(name, 1, Integer::sum);
-        // From 0.1 s to 25 s, so that faults end before, at and after the timeouts of Raft and of clients.
-        long durationMs = (long) (STEP_MS * Math.pow(2, timing.nextDouble(8)));
+        long durationMs = plan.faultDurationMs(timing);
         injected.put(name, plan.skipped().contains(occurrence) ? () -> {} : inject(fault, occurrence));
         cluster.scheduler.after(durationMs, () -> end(name));
     }

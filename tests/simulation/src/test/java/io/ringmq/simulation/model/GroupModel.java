@@ -38,7 +38,11 @@ public final class GroupModel implements Restores.Listener {
     }
 
     private record OrderedCall(
-            QueueModel.Queue queue, long offset, String member, long epoch, boolean consumed, long atMs) {}
+            QueueModel.Queue queue, long offset, String member, long epoch, boolean consumed, long atMs) {
+        long nextOffset() {
+            return consumed ? offset + 1 : offset;
+        }
+    }
 
     /** A group that reads one topic from its first messages. */
     public static final class Group {
@@ -186,13 +190,15 @@ public final class GroupModel implements Restores.Listener {
             Map<QueueModel.Queue, Long> next = new HashMap<>();
             Map<QueueModel.Queue, OrderedCall> previous = new HashMap<>();
             for (OrderedCall call : group.calls) {
-                if (call.offset > next.getOrDefault(call.queue, 0L)
-                        && !group.mayJumpTo(call)
-                        && !group.followsLoss(call, retention)) {
-                    found.add(call + " skips offset " + next.getOrDefault(call.queue, 0L));
-                }
-                next.merge(call.queue, call.offset + (call.consumed ? 1 : 0), Math::max);
                 OrderedCall before = previous.put(call.queue, call);
+                // A new holder of the queue starts at the last commit, which may be anywhere in what is finished.
+                long due = before != null && before.epoch == call.epoch
+                        ? before.nextOffset()
+                        : next.getOrDefault(call.queue, 0L);
+                if (call.offset > due && !group.mayJumpTo(call) && !group.followsLoss(call, retention)) {
+                    found.add(call + " skips offset " + due);
+                }
+                next.merge(call.queue, call.nextOffset(), Math::max);
                 if (before != null && call.epoch < before.epoch + (call.member.equals(before.member) ? 0 : 1)) {
                     if (call.epoch < before.epoch && hasLostItsLock(group, call)) {
                         previous.put(call.queue, before);
