@@ -392,8 +392,7 @@ public final class RaftHost implements AutoCloseable {
                 new ParticipationRule(options.self(), replica.origin().directory(), group.members(), joins),
                 replica,
                 node,
-                new LeaderEligibility(
-                        guards.watchdog(), timeoutMs, () -> node.timeoutMs(timeoutMs), guards.ineligibility()),
+                new LeaderEligibility(guards.watchdog(), timeoutMs, node::followersTimeoutMs, guards.ineligibility()),
                 contact,
                 new ParticipationMonitor.Schedule(
                         watchdogExecutor, background, guards.watchdog().checkIntervalMs(), System::nanoTime));

@@ -71,6 +71,11 @@ public final class GroupNode extends NodeImpl {
         return detector.timeoutMs(configuredMs);
     }
 
+    /** Returns the election timeout that an eligible follower may still be waiting for. */
+    public int followersTimeoutMs() {
+        return detector.followersTimeoutMs(savedTerm.getAsLong());
+    }
+
     FailureDetector detector() {
         return detector;
     }
@@ -82,6 +87,13 @@ public final class GroupNode extends NodeImpl {
 
     /** Handles the response to a heartbeat, without blocking. The pauses of a learner say nothing about elections. */
     void onResponse(Endpoint peer, long term) {
+        Configuration members = membersWithoutBlocking();
+        if (members != null && members.contains(new PeerId(peer, 0))) {
+            detector.onResponse(peer.toString(), term);
+        }
+    }
+
+    private @Nullable Configuration membersWithoutBlocking() {
         if (readLock.tryLock()) {
             try {
                 lastKnownMembers = getCurrentConf();
@@ -89,10 +101,7 @@ public final class GroupNode extends NodeImpl {
                 readLock.unlock();
             }
         }
-        Configuration members = lastKnownMembers;
-        if (members != null && members.contains(new PeerId(peer, 0))) {
-            detector.onResponse(peer.toString(), term);
-        }
+        return lastKnownMembers;
     }
 
     /** Handles a refused connection to a peer, without blocking. */
@@ -100,6 +109,11 @@ public final class GroupNode extends NodeImpl {
         if (detector.onRefused(peer.toString()) && isLeaderDead()) {
             LOG.info("Group {}: the port of its leader {} is closed; electing another", getGroupId(), peer);
             leaders.leaderDied(savedTerm.getAsLong());
+            Configuration members = membersWithoutBlocking();
+            if (members != null) {
+                detector.setVoters(
+                        members.listPeers().stream().map(PeerId::toString).toList());
+            }
             electionTimer.onLeaderDead();
         }
     }

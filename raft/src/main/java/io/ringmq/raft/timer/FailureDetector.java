@@ -33,6 +33,9 @@ public final class FailureDetector {
     /** The number of turns of each follower. JRaft's own interval applies afterwards. */
     private static final int ROUNDS = 4;
 
+    /** The most voters among which a dead leader and one rival leave a candidate without a majority. */
+    private static final int SPLIT_BY_ONE_RIVAL = 4;
+
     private static final long NO_TERM = -1;
 
     private record Contact(long term, long atMs) {}
@@ -40,10 +43,11 @@ public final class FailureDetector {
     /** A pause of this process, with its start on the clock that stands still during such pauses. */
     private record Pause(long runningMs, long lengthMs) {}
 
+    private final String group;
     private final String self;
-    private final List<String> turns;
+    private final List<String> turns = new ArrayList<>();
+    private final int minTimeoutMs;
     private final int maxTimeoutMs;
-    private final boolean fixed;
     private final LongSupplier nanoClock;
     private final Map<String, Contact> contacts = new HashMap<>();
     private final Deque<Pause> ownPauses = new ArrayDeque<>();
@@ -69,11 +73,18 @@ public final class FailureDetector {
             int minTimeoutMs,
             int maxTimeoutMs,
             LongSupplier nanoClock) {
+        this.group = group;
         this.self = self;
+        this.minTimeoutMs = minTimeoutMs;
         this.maxTimeoutMs = maxTimeoutMs;
-        fixed = minTimeoutMs == maxTimeoutMs;
         this.nanoClock = nanoClock;
-        turns = new ArrayList<>(members);
+        setVoters(members);
+    }
+
+    /** Sets the voters, who take turns to stand for election. */
+    public synchronized void setVoters(List<String> voters) {
+        turns.clear();
+        turns.addAll(voters);
         Collections.sort(turns);
         // The groups of a dead node then go to different successors.
         Collections.rotate(turns, group.hashCode());
@@ -109,7 +120,7 @@ public final class FailureDetector {
     }
 
     private void learn(long pauseMs) {
-        if (!fixed && pauseMs <= maxTimeoutMs) {
+        if (minTimeoutMs < maxTimeoutMs && pauseMs <= maxTimeoutMs) {
             longestPauseMs = Math.max(longestPauseMs, (double) Math.min(pauseMs, maxTimeoutMs / MARGIN));
         }
     }
@@ -164,6 +175,11 @@ public final class FailureDetector {
         return Math.max(configuredMs, (int) (MARGIN * longestPauseMs));
     }
 
+    /** Returns the election timeout that the followers of a term wait for. Pauses do not matter once its leader is dead. */
+    public synchronized int followersTimeoutMs(long term) {
+        return isLeaderDead(term) ? minTimeoutMs : timeoutMs(minTimeoutMs);
+    }
+
     /** Returns the silence after which a peer counts as lost: a timeout, and the time for which this process stood still within it. */
     public synchronized int silenceLimitMs(int timeoutMs) {
         // After a pause, JRaft's timers may run before the tick does.
@@ -181,13 +197,11 @@ public final class FailureDetector {
      */
     synchronized long electionDelayMs(long term, long usualMs) {
         if (!isLeaderDead(term)) {
-            return usualMs;
+            return Math.min(usualMs, delayOfSilenceMs());
         }
-        List<String> followers =
-                turns.stream().filter(member -> !member.equals(leader)).toList();
         long sinceMs = nowMs() - deadSinceMs;
         for (int round = 0; round < ROUNDS; round++) {
-            long turnMs = FIRST_TURN_MS + (long) TURN_MS * (round * followers.size() + followers.indexOf(self));
+            long turnMs = turnMs(round);
             if (turnMs > sinceMs) {
                 return Math.min(usualMs, turnMs - sinceMs);
             }
@@ -195,12 +209,26 @@ public final class FailureDetector {
         return usualMs;
     }
 
+    /** Returns when to look again at a leader that only a raised timeout protects. JRaft would wait for a whole interval. */
+    private long delayOfSilenceMs() {
+        Contact last = contacts.get(leader);
+        long silenceMs = last == null ? 0 : nowMs() - last.atMs();
+        long leftMs = timeoutMs(minTimeoutMs) - silenceMs;
+        return silenceMs >= minTimeoutMs && leftMs > 0 ? leftMs + Math.max(0, turnMs(0)) : Long.MAX_VALUE;
+    }
+
+    private long turnMs(int round) {
+        List<String> followers =
+                turns.stream().filter(member -> !member.equals(leader)).toList();
+        return FIRST_TURN_MS + (long) TURN_MS * (round * followers.size() + followers.indexOf(self));
+    }
+
     /**
      * Returns how long this node remains a candidate once it knows of a rival in its term. The dead leader cannot decide between them, so one of them
      * stands again at once, and the other when that election should be over.
      */
     synchronized long splitVoteDelayMs(String rival, long term) {
-        if (!isLeaderDead(term - 1)) {
+        if (!isLeaderDead(term - 1) || turns.size() > SPLIT_BY_ONE_RIVAL) {
             return Long.MAX_VALUE;
         }
         return self.compareTo(rival) < 0 ? 0 : 3 * TURN_MS;

@@ -202,6 +202,43 @@ class FailureDetectorTest {
         assertEquals(180, rival.splitVoteDelayMs("a", 2));
     }
 
+    @Test
+    void oneRivalDoesNotEndACandidacyAmongFiveVoters() {
+        detector.setVoters(List.of("a", "b", "c", "d", "leader"));
+        detector.onRequest("leader", 1);
+        detector.onRefused("leader");
+        assertEquals(Long.MAX_VALUE, detector.splitVoteDelayMs("b", 2));
+    }
+
+    @Test
+    void aRemovedMemberHasNoTurn() {
+        detector.setVoters(List.of("a", "leader"));
+        detector.onRequest("leader", 1);
+        detector.onRefused("leader");
+        run(15);
+        assertEquals(60, detector.electionDelayMs(1, CONFIGURED_MS));
+    }
+
+    @Test
+    void theTimerExpiresWithARaisedTimeout() {
+        leaderPauses(300);
+        run(400);
+        assertEquals(CONFIGURED_MS, detector.electionDelayMs(1, CONFIGURED_MS));
+        run(150);
+        long delayMs = detector.electionDelayMs(1, CONFIGURED_MS);
+        assertTrue(delayMs >= 50 && delayMs <= 125, () -> delayMs + " ms is not the rest of the timeout and a turn");
+        run(delayMs);
+        assertEquals(CONFIGURED_MS, detector.electionDelayMs(1, CONFIGURED_MS));
+    }
+
+    @Test
+    void followersDoNotWaitLongerForADeadLeaderAfterPauses() {
+        leaderPauses(2_000);
+        assertEquals(4_000, detector.followersTimeoutMs(1));
+        detector.onRefused("leader");
+        assertEquals(CONFIGURED_MS, detector.followersTimeoutMs(1));
+    }
+
     /** Returns the times after the leader's death at which the election timer expires early. */
     private List<Long> turns(String group, String self) {
         detector = detector(group, self, MAX_MS);
