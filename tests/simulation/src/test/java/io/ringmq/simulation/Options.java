@@ -18,7 +18,7 @@ final class Options {
                        with --twice, runs each seed a second time and compares the traces;
                        with --coverage, prints the share of the ring's branches that the seeds have reached;
                        with --unreached, lists the request codes and record types that no seed has reached
-                   ./scripts/simulate --seed=SEED [--shrink] [--frames] [PLAN]
+                   ./scripts/simulate --seed=SEED [--shrink] [--frames] [--twice] [PLAN]
                        runs one seed and prints its events, or with --frames every frame
             PLAN:  --workloads=A,B  --faults=A,B   these instead of the seed's own
                    --with=A,B                      these workloads and faults as well
@@ -48,7 +48,8 @@ final class Options {
         for (String arg : args) {
             String[] pair = arg.split("=", 2);
             if (!pair[0].startsWith("--") || !NAMES.contains(pair[0].substring(2))) {
-                throw new IllegalArgumentException(arg + " is not an option");
+                throw new IllegalArgumentException(
+                        arg + " is not an option; a value follows its option after =, as in --seed=7");
             }
             values.put(pair[0].substring(2), pair.length == 2 ? pair[1] : "");
         }
@@ -60,6 +61,13 @@ final class Options {
         Set<String> both = new TreeSet<>(catalog.workloads().keySet());
         both.addAll(catalog.faults().keySet());
         requireKnown("with", both);
+        for (String occurrence : list("skip")) {
+            if (!occurrence.matches(".+:\\d+")
+                    || !catalog.faults().containsKey(occurrence.split(":")[0])) {
+                throw new IllegalArgumentException(
+                        "--skip has " + occurrence + "; name a fault and a number, as in crash:2");
+            }
+        }
     }
 
     private void requireKnown(String option, Set<String> known) {

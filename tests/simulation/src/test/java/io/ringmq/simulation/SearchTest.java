@@ -58,12 +58,15 @@ class SearchTest {
             return unused -> {};
         });
         assertContains("two runs differ", print(1, "--seconds=0 --twice --with=static --steps=1"));
+        assertContains("two runs differ", print(1, "--seed=1 --twice --with=static --steps=1"));
     }
 
     @Test
     void aWrongArgumentIsNamed() {
         assertContains("--with has nothing", print(2, "--with=nothing"));
         assertContains("--seed needs a number", print(2, "--seed=x"));
+        assertContains("--skip has nothing", print(2, "--skip=nothing"));
+        assertContains("usage:", print(0, "--help"));
     }
 
     @Test

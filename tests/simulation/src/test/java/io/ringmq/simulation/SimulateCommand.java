@@ -22,6 +22,10 @@ public final class SimulateCommand {
 
     /** Returns 0 if every run passed, 1 if one failed, and 2 for wrong arguments. */
     static int run(List<String> args, Catalog catalog, PrintStream out) {
+        if (args.contains("--help")) {
+            out.println(Options.USAGE);
+            return 0;
+        }
         try {
             Options options = new Options(args, catalog);
             boolean passed =
@@ -35,6 +39,9 @@ public final class SimulateCommand {
 
     private static boolean runOne(Options options, Catalog catalog, PrintStream out) {
         Result result = Simulation.run(options.plan(options.number("seed", 0)), catalog);
+        if (options.has("twice")) {
+            result = result.comparedWith(Simulation.run(result.plan(), catalog));
+        }
         if (result.failure() != null && (options.has("shrink") || options.hasOnly("seed"))) {
             out.println(result.summary());
             result = Shrinker.shrink(result, catalog, out::println);
