@@ -15,31 +15,23 @@ public final class LimitsModel {
      */
     private record Bound(long limitBytes, long baseBytes, boolean holds) {}
 
-    private record Waiting(long untilMs, Runnable action) {}
-
     private final Map<String, Bound> bounds = new HashMap<>();
     private final List<String> forbidden = new ArrayList<>();
-    private final List<Waiting> waiting = new ArrayList<>();
-    private boolean wasSmall;
+    private long smallSinceMs = Long.MAX_VALUE;
 
     /** Records that a member has a small heap and disk from now on, until the faults end. */
     public void becameSmall(long nowMs) {
-        wasSmall = true;
-        waiting.stream().filter(each -> each.untilMs >= nowMs).forEach(each -> each.action.run());
+        smallSinceMs = Math.min(smallSinceMs, nowMs);
     }
 
-    /** Runs an action if the budgets are small now, or become so by the given time. */
-    public void whenSmall(long untilMs, Runnable action) {
-        if (wasSmall) {
-            action.run();
-        } else {
-            waiting.add(new Waiting(untilMs, action));
-        }
+    /** Returns whether the budgets had become small by a time. */
+    public boolean wasSmallBy(long atMs) {
+        return smallSinceMs <= atMs;
     }
 
     /** Returns whether a ring may have dropped tombstones early. */
     public boolean wasSmall() {
-        return wasSmall;
+        return smallSinceMs != Long.MAX_VALUE;
     }
 
     /**

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends with their receipts: "Repeated sends" and "Order" in docs/guarantees.md. */
@@ -15,8 +15,8 @@ public final class OrderModel implements Restores.Listener {
         private final String topic;
         private final String text;
         private final @Nullable String key;
-        private boolean once;
-        private BooleanSupplier forgotten = () -> false;
+        private final boolean once;
+        private LongPredicate forgotten = atMs -> false;
 
         /** The highest offset of each queue that was acknowledged before this send began. */
         private final Map<QueueModel.Queue, Long> earlier = new HashMap<>(acknowledged);
@@ -48,13 +48,8 @@ public final class OrderModel implements Restores.Listener {
             }
         }
 
-        /** Records that the ring may forget the send before its last retry. */
-        public void mayBeForgotten() {
-            once = false;
-        }
-
-        /** Like {@link #mayBeForgotten}, with a condition that may come to hold later. */
-        public void mayBeForgottenIf(BooleanSupplier condition) {
+        /** Sets the test of whether the ring may have forgotten the send by a time. */
+        public void mayBeForgottenBy(LongPredicate condition) {
             forgotten = condition;
         }
 
@@ -101,7 +96,11 @@ public final class OrderModel implements Restores.Listener {
             if (send.rejected && !copies.isEmpty()) {
                 found.add(send.text + " was rejected, but is stored: " + copies);
             }
-            if (send.once && copies.size() > 1 && !send.forgotten.getAsBoolean()) {
+            if (send.once
+                    && copies.stream()
+                                    .filter(copy -> !send.forgotten.test(copy.seenMs()))
+                                    .count()
+                            > 1) {
                 found.add(send.text + " is stored more than once: " + copies);
             }
             QueueModel.Queue queue = send.queue;

@@ -8,7 +8,6 @@ import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.GrpcClient;
 import io.ringmq.simulation.cluster.Scheduler;
 import io.ringmq.simulation.fault.ClockSampler;
-import io.ringmq.simulation.model.LimitsModel;
 import io.ringmq.simulation.model.MessageModel;
 import io.ringmq.simulation.model.MessageModel.Outcome;
 import io.ringmq.simulation.model.OrderModel;
@@ -33,7 +32,7 @@ public final class GrpcSends implements Workload {
     private final OrderModel order;
     private final QueueModel queues;
     private final Restores restores;
-    private final LimitsModel limits;
+    private final Simulation simulation;
     private final GrpcClient client;
     private final Recovery recovery;
 
@@ -52,7 +51,7 @@ public final class GrpcSends implements Workload {
         order = simulation.model(OrderModel.class);
         queues = simulation.model(QueueModel.class);
         restores = simulation.model(Restores.class);
-        limits = simulation.model(LimitsModel.class);
+        this.simulation = simulation;
         recovery = new Recovery(simulation, "sends to " + topic + " over gRPC");
         client = new GrpcClient(simulation.cluster, "producer", GrpcRequests.producer(topic), command -> {}, random);
     }
@@ -108,8 +107,7 @@ public final class GrpcSends implements Workload {
         }
         busy.addAll(keys);
         long beganMs = scheduler.millis();
-        // A small heap shortens the window of deduplication.
-        sends.forEach(send -> limits.whenSmall(beganMs + GrpcClient.TIMEOUT_MS, send::mayBeForgotten));
+        sends.forEach(send -> KeyedSends.excuseLateRetries(simulation, send));
         GrpcRequests.send(client, messages, recovery, results -> {
             busy.removeAll(keys);
             for (int i = 0; i < messages.size(); i++) {

@@ -26,8 +26,8 @@ public final class KeyedSends implements Workload {
         DEDUPLICATED
     }
 
-    /** The time after its beginning by which the last attempt of a send has arrived. */
-    private static final long LAST_RETRY_MS = 30_000;
+    /** The window of deduplication, less the error that a ring's clock may have. */
+    private static final long WINDOW_MS = 119_000;
 
     private final Simulation simulation;
     private final String topic;
@@ -118,11 +118,12 @@ public final class KeyedSends implements Workload {
         recovery.repeat(send);
     }
 
-    /** Excuses duplicates of a send that begins now if a small heap or a wrong clock shortens the window of deduplication. */
-    static void excuseShortWindow(Simulation simulation, OrderModel.Send send) {
-        long nowMs = simulation.cluster.scheduler.millis();
-        simulation.model(LimitsModel.class).whenSmall(nowMs + LAST_RETRY_MS, send::mayBeForgotten);
-        send.mayBeForgottenIf(() -> simulation.model(ClockModel.class).mayJump(nowMs, nowMs + LAST_RETRY_MS));
+    /** Excuses duplicates of a send that begins now after the window of deduplication, which a small heap or a wrong clock shortens. */
+    static void excuseLateRetries(Simulation simulation, OrderModel.Send send) {
+        long beganMs = simulation.cluster.scheduler.millis();
+        send.mayBeForgottenBy(atMs -> atMs - beganMs >= WINDOW_MS
+                || simulation.model(LimitsModel.class).wasSmallBy(atMs)
+                || simulation.model(ClockModel.class).mayJump(beganMs, atMs));
     }
 
     /** Begins a send, and returns the text of its message. */
@@ -132,7 +133,7 @@ public final class KeyedSends implements Workload {
         Message message = Message.of(topic, text);
         OrderModel.Send send = model.begin(topic, text, key, once);
         if (retries == Retries.DEDUPLICATED) {
-            excuseShortWindow(simulation, send);
+            excuseLateRetries(simulation, send);
         }
         SendOptions options = producer.defaultOptions();
         if (prioritized) {

@@ -69,7 +69,7 @@ public final class Resends implements Workload {
             sends = texts.stream()
                     .map(text -> simulation.model(OrderModel.class).begin(TOPIC, text, null, true))
                     .toList();
-            sends.forEach(send -> KeyedSends.excuseShortWindow(simulation, send));
+            sends.forEach(send -> KeyedSends.excuseLateRetries(simulation, send));
         }
 
         void attempt(int left) {
