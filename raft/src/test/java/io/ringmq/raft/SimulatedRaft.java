@@ -72,6 +72,8 @@ public final class SimulatedRaft {
     /** The most entries that each slow node applies in a tick while it follows. */
     private final Map<RaftPeer, Integer> entriesPerTick = new HashMap<>();
 
+    private final Map<RaftPeer, Integer> timeoutTicks = new HashMap<>();
+
     private final Map<RaftPeer, Directory> directories = new HashMap<>();
     private final Map<RaftPeer, SimulatedRaftGroup> running = new LinkedHashMap<>();
     private @Nullable SimulatedRaftGroup leader;
@@ -154,6 +156,16 @@ public final class SimulatedRaft {
 
     int entriesPerTick(RaftPeer peer) {
         return entriesPerTick.getOrDefault(peer, Integer.MAX_VALUE);
+    }
+
+    /** Lets a node hold on to its leader or its leadership through a longer silence, until the result is run. */
+    public Runnable raiseTimeout(RaftPeer peer, int ticks) {
+        timeoutTicks.put(peer, ticks);
+        return () -> timeoutTicks.remove(peer);
+    }
+
+    int timeoutTicks(RaftPeer peer) {
+        return timeoutTicks.getOrDefault(peer, TIMEOUT_TICKS);
     }
 
     /** Sets whether a node rejoins by itself when it has lost its files. */

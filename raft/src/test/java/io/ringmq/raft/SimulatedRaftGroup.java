@@ -227,7 +227,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
         for (CompletableFuture<Void> barrier : drain(failingBarriers)) {
             barrier.completeExceptionally(new ReadBarrierException(Reason.TIMEOUT, "group " + raft.name));
         }
-        if (leader != null && ++silentTicks > SimulatedRaft.TIMEOUT_TICKS) {
+        if (leader != null && ++silentTicks > raft.timeoutTicks(self())) {
             leader = null;
             stepDown();
             applier.leaderChanged(null, term);

@@ -120,6 +120,23 @@ class SimulatedRaftGroupTest extends RaftGroupContract {
     }
 
     @Test
+    void aLeaderWithARaisedTimeoutLeadsBesideItsSuccessorAndConfirmsNothing() {
+        SimulatedRaft raft = three(1);
+        SimulatedRaftGroup former = leader(raft);
+        Runnable lower = raft.raiseTimeout(former.self(), 50);
+        cutOff.add(former.self());
+        for (int tick = 0; tick < 40; tick++) {
+            raft.tick();
+        }
+        assertEquals(2, groups.values().stream().filter(RaftGroup::isLeader).count());
+        CompletableFuture<Void> barrier = former.readBarrier();
+        lower.run();
+        raft.tick();
+        assertFalse(former.isLeader());
+        assertTrue(barrier.isCompletedExceptionally());
+    }
+
+    @Test
     void aTransferEndsWithAnotherLeader() {
         SimulatedRaft raft = three(1);
         SimulatedRaftGroup former = leader(raft);

@@ -15,6 +15,7 @@ import io.ringmq.simulation.check.TimersOnTime;
 import io.ringmq.simulation.fault.BucketFaults;
 import io.ringmq.simulation.fault.Cleaning;
 import io.ringmq.simulation.fault.ClosedRing;
+import io.ringmq.simulation.fault.ConsumerCrashes;
 import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.fault.MachineFaults;
 import io.ringmq.simulation.fault.ManagedGroup;
@@ -143,6 +144,7 @@ record Catalog(
         faults.put("copy", MachineFaults::copy);
         faults.put("crash", MachineFaults::crash);
         faults.put("crash-all", MachineFaults::crashAll);
+        faults.put(ConsumerCrashes.NAME, ConsumerCrashes::inject);
         faults.put("crash-nameserver", MachineFaults::crashNameserver);
         faults.put("delete-group", ManagedGroup::delete);
         faults.put("full-disk", StorageFaults::fullDisk);
@@ -165,6 +167,7 @@ record Catalog(
         faults.put("slow-link", MachineFaults::slowLink);
         faults.put("slow-workers", new SlowWorkers());
         faults.put("small-budgets", SmallBudgets::inject);
+        faults.put("stale-leader", MachineFaults::staleLeader);
         faults.put("transfer", MachineFaults::transfer);
         faults.put("unreadable-topic", ManagedTopic::forbidReads);
         faults.put("upgrade", new Upgrade());

@@ -57,6 +57,29 @@ public final class MachineFaults {
         return cluster.network.partition(machine, others);
     }
 
+    /** Separates a leader whose timeout is raised from its peers. It goes on serving clients beside its successor. */
+    public static Runnable staleLeader(Simulation simulation, RandomGenerator random) {
+        SimulatedCluster cluster = simulation.cluster;
+        SimulatedRing ring = Simulation.oneOf(cluster.rings, random);
+        Replica leader = ring.leader();
+        if (leader == null) {
+            return () -> {};
+        }
+        int ticks = random.nextInt(20, 50);
+        cluster.trace.event(leader + " loses its peers, and leads for up to " + ticks + " further heartbeats");
+        Runnable lower = ring.raft.raiseTimeout(leader.peer, ticks);
+        Runnable heal = separateFromPeers(cluster, leader.node);
+        return () -> {
+            lower.run();
+            heal.run();
+        };
+    }
+
+    private static Runnable separateFromPeers(SimulatedCluster cluster, Node separated) {
+        return cluster.network.partition(
+                separated.name, cluster.nodes.stream().map(node -> node.name).collect(Collectors.toSet()));
+    }
+
     public static Runnable lostResponses(Simulation simulation, RandomGenerator random) {
         String machine = machine(simulation.cluster, random);
         int percent = random.nextInt(5, 60);
@@ -95,8 +118,7 @@ public final class MachineFaults {
         SimulatedCluster cluster = simulation.cluster;
         Node lagging = Simulation.oneOf(cluster.nodes, random);
         cluster.trace.event(lagging + " lags until it needs a copy");
-        Runnable heal = cluster.network.partition(
-                lagging.name, cluster.nodes.stream().map(node -> node.name).collect(Collectors.toSet()));
+        Runnable heal = separateFromPeers(cluster, lagging);
         return () -> {
             cluster.rings.forEach(ring -> ring.raft.compact());
             heal.run();

@@ -21,14 +21,14 @@ public final class HotKey implements Workload {
     private static final String TABLE = "beside-hot";
     private static final List<String> KEYS = List.of("lease/1", "lease/2");
     private static final long BURST_MS = 10_000;
-
-    /** The number of writes in flight. */
-    private static final int WRITERS = 3;
+    private static final int MAX_IN_FLIGHT = 16;
 
     private final Scheduler scheduler;
     private final Table hot;
     private final TableClient client;
+    private final int stepsBetweenLeases;
     private int steps;
+    private int inFlight;
 
     public HotKey(Simulation simulation, RandomGenerator random) {
         scheduler = simulation.cluster.scheduler;
@@ -43,27 +43,33 @@ public final class HotKey implements Workload {
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .open()
                 .table(HOT);
+        // Each lease that ends is a success of the leader's expiry, so only rare leases show the effect of its
+        // failures.
+        stepsBetweenLeases = Simulation.oneOf(List.of(40, 90, 130), random);
         long startMs = random.nextInt(45_000);
         Write write = Write.put("key", "value").withTimeToLive(Duration.ofMillis(random.nextInt(1, 3)));
-        for (int writer = 0; writer < WRITERS; writer++) {
-            long endMs = scheduler.millis() + startMs + BURST_MS;
-            scheduler.after(startMs + 3L * writer, () -> rewrite(write, endMs));
-        }
+        long endMs = scheduler.millis() + startMs + BURST_MS;
+        int everyMs = Simulation.oneOf(List.of(1, 2, 10), random);
+        scheduler.after(startMs, () -> rewrite(write, everyMs, endMs));
     }
 
-    private void rewrite(Write write, long endMs) {
-        if (scheduler.millis() < endMs) {
+    /** Writes at a steady pace. Writers that wait for their responses would fall into step, and leave gaps. */
+    private void rewrite(Write write, int everyMs, long endMs) {
+        if (inFlight < MAX_IN_FLIGHT) {
+            inFlight++;
             var unused = hot.writeAsync(write)
-                    .whenComplete((version, failure) ->
-                            scheduler.after(failure == null ? 0 : 100, () -> rewrite(write, endMs)));
+                    .whenComplete((version, failure) -> scheduler.after(failure == null ? 0 : 500, () -> inFlight--));
+        }
+        if (scheduler.millis() < endMs) {
+            scheduler.after(everyMs, () -> rewrite(write, everyMs, endMs));
         }
     }
 
-    /** Takes each lease every eight seconds, and watches it end. */
+    /** Takes the leases in turn, and watches them end. */
     @Override
     public void step(RandomGenerator random) {
-        String key = KEYS.get(steps / 40 % KEYS.size());
-        if (steps++ % 40 == 0) {
+        String key = KEYS.get(steps / stepsBetweenLeases % KEYS.size());
+        if (steps++ % stepsBetweenLeases == 0) {
             client.write(key, "holder-" + steps, random.nextInt(1, 2_000), List.of(), version -> {});
         } else if (steps % 5 == 0) {
             KEYS.forEach(client::get);

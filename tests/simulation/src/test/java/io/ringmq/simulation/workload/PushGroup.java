@@ -13,6 +13,7 @@ import io.ringmq.client.simple.SimpleConsumer;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.SimulatedCluster;
+import io.ringmq.simulation.fault.ConsumerCrashes;
 import io.ringmq.simulation.fault.ManagedGroup;
 import io.ringmq.simulation.fault.ManagedTopic;
 import io.ringmq.simulation.model.GroupModel;
@@ -31,6 +32,9 @@ public final class PushGroup implements Workload {
     private static final int MAX_MEMBERS = 3;
     private static final int STEPS_BETWEEN_CHANGES = 100;
     private static final long FIRST_COMMIT_MS = 6_000;
+
+    /** How long a listener may hang before its member crashes. Some hang across a periodic commit. */
+    private static final int MAX_HANG_MS = 8_000;
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
@@ -137,20 +141,24 @@ public final class PushGroup implements Workload {
     }
 
     private void join(RandomGenerator random) {
-        String machine = "consumer-" + joined % MAX_MEMBERS;
+        // The machine of a member that has crashed does not return.
+        String machine = simulation.hasFault(ConsumerCrashes.NAME)
+                ? group.topic + "-consumer-" + joined
+                : "consumer-" + joined % MAX_MEMBERS;
         String member = "member " + joined++;
         cluster.trace.event(member + " joins " + group.name + " on " + machine);
         if (pops) {
             startPops(machine, member, random);
             return;
         }
+        PushMember pushed = new PushMember(machine, member, random);
         PushConsumerBuilder builder = PushConsumer.builder()
                 .runtime(Clients.ofPushConsumer(simulation, machine, group.name))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .group(group.name)
                 .subscribe(group.topic, "*")
                 .startAt(start)
-                .listener(message -> consume(member, message, random));
+                .listener(pushed::listen);
         if (ordered) {
             builder.ordered().retryPause(Duration.ofMillis(200));
         } else if (hasDeadLetters) {
@@ -159,7 +167,44 @@ public final class PushGroup implements Workload {
         if (random.nextBoolean()) {
             builder.zone(Simulation.oneOf(cluster.nodes, random).name);
         }
-        members.add(builder.start()::close);
+        pushed.stop = builder.start()::close;
+        members.add(pushed.stop);
+    }
+
+    /** A push consumer. After its crash it reaches no other machine, and what it consumes does not count. */
+    private final class PushMember {
+        private final String machine;
+        private final String name;
+        private final RandomGenerator random;
+        private Runnable stop = () -> {};
+        private boolean crashed;
+
+        PushMember(String machine, String name, RandomGenerator random) {
+            this.machine = machine;
+            this.name = name;
+            this.random = random;
+        }
+
+        ConsumeOutcome listen(ReceivedMessage message) {
+            if (members.contains(stop)
+                    && simulation.model(ConsumerCrashes.class).take()) {
+                hangAndCrash();
+            }
+            return crashed ? ConsumeOutcome.CONSUMED : consume(name, message, random);
+        }
+
+        private void hangAndCrash() {
+            members.remove(stop);
+            // The workload takes no steps while a listener blocks.
+            for (int leftMs = random.nextInt(MAX_HANG_MS); leftMs > 0; leftMs -= 200) {
+                sends.send(random);
+                cluster.scheduler.runFor(200);
+            }
+            cluster.trace.event(name + " of " + group.name + " crashes");
+            crashed = true;
+            Runnable unused = cluster.network.disconnect(machine, Set.copyOf(cluster.machines()));
+            cluster.scheduler.execute(() -> tryToJoin(random));
+        }
     }
 
     private void startPops(String machine, String member, RandomGenerator random) {
