@@ -28,8 +28,11 @@ import io.ringmq.simulation.model.PopModel;
 import io.ringmq.simulation.model.QueueModel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +45,28 @@ public final class RawPops implements Workload {
     /** A consumed message, with its delivery unless the pops are ordered. */
     private record Consumed(ReceiptHandle handle, PopModel.@Nullable Popped popped) {}
 
+    /** The ordered responses for a queue that are known to have arrived in the order in which the ring made them. */
+    private static final class Run {
+        long epoch;
+        long lastResponseMs;
+        boolean mayBeOvertaken;
+
+        /** Starts another run at and after a response whose request was in flight when the previous response came. */
+        void received(long requestMs, long nowMs) {
+            boolean concurrent = requestMs <= lastResponseMs;
+            epoch += concurrent || mayBeOvertaken ? 1 : 0;
+            mayBeOvertaken = concurrent;
+            lastResponseMs = nowMs;
+        }
+    }
+
     private final SimulatedCluster cluster;
     private final KeyedSends sends;
     private final PopModel model;
     private final GroupModel.Group group;
     private final ClientTransport operator;
     private final boolean ordered;
+    private final Map<QueueModel.Queue, Run> runs = new HashMap<>();
 
     public RawPops(Simulation simulation, RandomGenerator random) {
         cluster = simulation.cluster;
@@ -122,6 +141,7 @@ public final class RawPops implements Workload {
         List<Consumed> handles = new ArrayList<>();
         List<WireMessage> messages = MessageLayout.readAll(response.body().duplicate());
         int consumed = random.nextInt(5) == 0 ? random.nextInt(messages.size() + 1) : messages.size();
+        Set<Integer> begun = new HashSet<>();
         for (WireMessage message : messages) {
             String text = StandardCharsets.UTF_8.decode(message.body()).toString();
             boolean consumes = handles.size() < consumed;
@@ -130,7 +150,11 @@ public final class RawPops implements Workload {
                 popped = model.received(text, message.reconsumeTimes(), request.bornMs(), request.invisibleMs(), nowMs);
             } else if (consumes) {
                 QueueModel.Queue queue = new QueueModel.Queue(TOPIC, ring.name, message.queueId());
-                group.calledInOrder(queue, message.queueOffset(), "pops", 0, true, nowMs);
+                Run run = runs.computeIfAbsent(queue, any -> new Run());
+                if (begun.add(message.queueId())) {
+                    run.received(request.bornMs(), nowMs);
+                }
+                group.calledInOrder(queue, message.queueOffset(), "pops", run.epoch, true, nowMs);
             }
             if (consumes) {
                 group.consumed(text, nowMs);
