@@ -138,14 +138,18 @@ class ClientModelsTest {
     }
 
     @Test
-    void groupConsumesADeadLetterThatWasResent() {
+    void groupConsumesADeadLetterThatWasResentUnlessARestoreUndoesTheResend() {
         GroupModel groups = new GroupModel();
         GroupModel.Group group = groups.add("G", "T");
         queues.read(QUEUE, 0, "a", 1);
         queues.read(new QueueModel.Queue(group.deadLetterTopic(), "ring", 0), 0, "a", 2);
         assertEquals(List.of(), groups.missing(queues, retention));
-        group.resent("a", 3);
+        group.resent("a", "ring", 3, 4);
+        groups.restored(new Restores.Restore("ring", 5, 6, (topic, queue) -> 1));
+        groups.restored(new Restores.Restore("other", 2, 6, (topic, queue) -> 1));
         assertOnly("resending", groups.missing(queues, retention));
+        groups.restored(new Restores.Restore("ring", 2, 7, (topic, queue) -> 1));
+        assertEquals(List.of(), groups.missing(queues, retention));
     }
 
     @Test

@@ -44,6 +44,8 @@ public final class GroupModel implements Restores.Listener {
         }
     }
 
+    private record Resend(String ring, long beganMs, long endedMs) {}
+
     /** A group that reads one topic from its first messages. */
     public static final class Group {
         public final String name;
@@ -51,7 +53,7 @@ public final class GroupModel implements Restores.Listener {
         private final List<Reset> resets = new ArrayList<>();
         private final Map<String, Long> consumedMs = new HashMap<>();
         private final List<Deletions.Deletion> deletions = new ArrayList<>();
-        private final Map<String, Long> resentMs = new HashMap<>();
+        private final Map<String, List<Resend>> resends = new HashMap<>();
         private final List<OrderedCall> calls = new ArrayList<>();
 
         private Group(String name, String topic) {
@@ -76,9 +78,9 @@ public final class GroupModel implements Restores.Listener {
             consumedMs.merge(text, receivedMs, Math::max);
         }
 
-        /** Records that an operator has resent a dead letter, in a call that began at the given time. */
-        public void resent(String text, long beganMs) {
-            resentMs.put(text, beganMs);
+        /** Records that an operator has resent a dead letter of a ring. */
+        public void resent(String text, String ring, long beganMs, long endedMs) {
+            resends.computeIfAbsent(text, any -> new ArrayList<>()).add(new Resend(ring, beganMs, endedMs));
         }
 
         /** Records a call of the listener of an ordered consumer. */
@@ -105,7 +107,9 @@ public final class GroupModel implements Restores.Listener {
 
         /** Returns the time since which the group must have consumed a message, or -1 if it may be skipped. */
         private long owedSinceMs(QueueModel.Stored message) {
-            long resendMs = resentMs.getOrDefault(message.text(), 0L);
+            long resendMs = resends.getOrDefault(message.text(), List.of()).stream()
+                    .mapToLong(Resend::beganMs)
+                    .reduce(0, Math::max);
             long sinceMs = firstResetMs(resendMs) == UNKNOWN ? resendMs : 0;
             long skippedUntilMs = -1;
             for (Reset reset : resets) {
@@ -222,11 +226,15 @@ public final class GroupModel implements Restores.Listener {
                         .allMatch(other -> other.epoch <= call.epoch));
     }
 
-    /** Makes the outcome of the resets that the ring may have lost unknown. */
+    /** Makes the outcome of the resets and resends that the ring may have lost unknown. */
     @Override
     public void restored(Restores.Restore restore) {
         restores.add(restore);
         for (Group group : groups) {
+            for (List<Resend> resends : group.resends.values()) {
+                resends.removeIf(resend ->
+                        resend.ring.equals(restore.ring()) && restore.mayHaveLost(resend.beganMs, resend.endedMs));
+            }
             for (Reset reset : group.resets) {
                 if (reset.queue.ring().equals(restore.ring()) && restore.mayHaveLost(reset.beganMs, reset.endedMs)) {
                     reset.maybeLost = true;

@@ -17,6 +17,7 @@ import io.ringmq.simulation.fault.ConsumerCrashes;
 import io.ringmq.simulation.fault.ManagedGroup;
 import io.ringmq.simulation.fault.ManagedTopic;
 import io.ringmq.simulation.model.GroupModel;
+import io.ringmq.simulation.model.Restores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -129,7 +130,11 @@ public final class PushGroup implements Workload {
                 if (random.nextInt(4) == 0) {
                     admin.deadLetters().dismiss(letter);
                 } else if (admin.deadLetters().resend(letter)) {
-                    group.resent(letter.message().text(), beganMs);
+                    String ring = letter.message().queue().brokerName();
+                    long endedMs = cluster.scheduler.millis();
+                    if (!simulation.model(Restores.class).mayHaveLost(ring, beganMs, endedMs)) {
+                        group.resent(letter.message().text(), ring, beganMs, endedMs);
+                    }
                 }
             }
             if (random.nextInt(3) == 0) {
