@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells a dead leader from a slow one, for one replica (ADR 0053). A leader whose port refuses connections is dead. For
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class FailureDetector {
     /** The interval at which {@link #tick} must be called. */
     public static final int TICK_MS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
 
     /** A longer time between two ticks is a pause of this process. */
     private static final int LATE_TICK_MS = TICK_MS * 3 / 2;
@@ -113,15 +117,27 @@ public final class FailureDetector {
         longestPauseMs *= Math.pow(0.5, elapsedMs / HALF_LIFE_MS);
         if (pausedMs > 0) {
             ownPauses.add(new Pause(runningMs, pausedMs));
-            learn(elapsedMs);
+            learn(elapsedMs, self);
         }
         ownPauses.removeIf(pause -> runningMs - pause.runningMs() > maxTimeoutMs);
         contacts.values().removeIf(contact -> now - contact.atMs() > maxTimeoutMs);
     }
 
-    private void learn(long pauseMs) {
-        if (minTimeoutMs < maxTimeoutMs && pauseMs <= maxTimeoutMs) {
-            longestPauseMs = Math.max(longestPauseMs, (double) Math.min(pauseMs, maxTimeoutMs / MARGIN));
+    private void learn(long pauseMs, String node) {
+        if (minTimeoutMs == maxTimeoutMs || pauseMs > maxTimeoutMs) {
+            return;
+        }
+        int beforeMs = timeoutMs(minTimeoutMs);
+        longestPauseMs = Math.max(longestPauseMs, (double) Math.min(pauseMs, maxTimeoutMs / MARGIN));
+        int afterMs = timeoutMs(minTimeoutMs);
+        // Pauses that only make up for the fading would fill the log.
+        if (afterMs > beforeMs + beforeMs / 4) {
+            LOG.info(
+                    "Group {}: {} was silent for {} ms; the election timeout rises to {} ms",
+                    group,
+                    node,
+                    pauseMs,
+                    afterMs);
         }
     }
 
@@ -146,7 +162,7 @@ public final class FailureDetector {
         Contact previous = contacts.put(from, new Contact(term, now));
         // Followers do not talk to each other, so a silence across terms is no pause as a rule.
         if (previous != null && (previous.term() == term || (wasExpected && previous.term() == leaderTerm))) {
-            learn(now - previous.atMs());
+            learn(now - previous.atMs(), from);
         }
     }
 
