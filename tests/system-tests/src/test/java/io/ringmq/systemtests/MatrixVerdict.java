@@ -45,7 +45,9 @@ final class MatrixVerdict {
                 checkCells(client + " " + mode, sends);
                 checkKeys(client + " " + mode, sends);
             });
-            checkKilledLeader(client, sendsByMode);
+            states.stream()
+                    .filter(state -> state.column() == MatrixColumn.KILLED)
+                    .forEach(killed -> checkKilledLeader(client, sendsByMode, killed));
             checkShares(client, sendsByMode);
             book.consumers().forEach((mode, receipts) -> checkConsumer(client, mode, book));
         });
@@ -104,14 +106,11 @@ final class MatrixVerdict {
     }
 
     /** A synchronous producer fails slowly, so failures are checked one by one instead of being compared by count. */
-    private void checkKilledLeader(String client, Map<String, List<Send>> sendsByMode) {
+    private void checkKilledLeader(String client, Map<String, List<Send>> sendsByMode, State killed) {
         NavigableMap<Long, Send> sync = new TreeMap<>();
         sendsByMode.getOrDefault("sync", List.of()).forEach(send -> sync.put(send.begunMs(), send));
-        List<State> killed = states.stream()
-                .filter(state -> state.column() == MatrixColumn.KILLED)
-                .toList();
         long more = sendsByMode.getOrDefault("async", List.of()).stream()
-                .filter(send -> killed.stream().anyMatch(state -> state.has(send)) && send.ending() == Result.FAILED)
+                .filter(send -> killed.has(send) && send.ending() == Result.FAILED)
                 .map(send -> sync.floorEntry(send.begunMs()))
                 .filter(beside -> beside != null && beside.getValue().ending() == Result.ACKNOWLEDGED)
                 .count();
