@@ -40,6 +40,9 @@ final class ProposalAccumulator {
     /** With this many proposals, the fixed cost of an entry hardly matters. */
     static final int LARGE_BATCH_PROPOSALS = 32;
 
+    /** An entry is overdue after this multiple of the time for which entries are usually in flight. */
+    private static final int OVERDUE_FACTOR = 3;
+
     /** Starts replicating a batch. The end of the replication must be reported with {@link #completed}. */
     interface Proposer {
         void propose(ProposalBatch batch, long term);
@@ -65,6 +68,9 @@ final class ProposalAccumulator {
 
     private boolean isLingering;
     private long lingers;
+    private long meanEntryNanos;
+    /** The newest entry, while it is in flight, if the node was saturated when it was proposed. */
+    private @Nullable ProposalBatch awaited;
 
     /** One future for each {@link #pause} that has not been resumed. Each completes when no batch is in flight. */
     private final List<CompletableFuture<Void>> pauses = new ArrayList<>();
@@ -245,7 +251,15 @@ final class ProposalAccumulator {
     }
 
     private boolean canPropose() {
-        return pauses.isEmpty() && inFlight.size() < options.maxInFlightBatches() && !mustGrow();
+        return pauses.isEmpty() && inFlight.size() < options.maxInFlightBatches() && !mustGrow() && !isOverdue();
+    }
+
+    /**
+     * Returns whether the entry behind which a batch is growing is overdue. This node may be cut off. The next leader can
+     * take the proposals that are still here, whereas those in the log would all end with an unknown outcome.
+     */
+    private boolean isOverdue() {
+        return awaited != null && nanoClock.getAsLong() - awaited.proposedNanos() > OVERDUE_FACTOR * meanEntryNanos;
     }
 
     /** Returns whether the next batch is too small to be proposed now. */
@@ -284,6 +298,7 @@ final class ProposalAccumulator {
             isLingering = false;
             lastBatchBytes = Math.min(next.sizeBytes(), maxBatchBytes);
             inFlight.add(next);
+            awaited = linger.isSaturated() ? next : null;
             proposer.propose(next, term);
         }
     }
@@ -294,7 +309,10 @@ final class ProposalAccumulator {
         try {
             if (inFlight.remove(batch)) {
                 pendingBytes -= batch.sizeBytes();
-                lingerAfter(batch);
+                long entryNanos = nanoClock.getAsLong() - batch.proposedNanos();
+                meanEntryNanos += (entryNanos - meanEntryNanos) / 8;
+                awaited = batch.equals(awaited) ? null : awaited;
+                lingerAfter(batch, entryNanos);
                 proposeReady();
                 reportDrained();
             }
@@ -304,11 +322,11 @@ final class ProposalAccumulator {
     }
 
     /** Starts a pause after the last entry in flight. A lone client is not delayed, since nobody would join it. */
-    private void lingerAfter(ProposalBatch batch) {
+    private void lingerAfter(ProposalBatch batch, long entryNanos) {
         if (inFlight.isEmpty() && (batch.proposals() > 1 || open != null) && linger.isSaturated()) {
             long number = ++lingers;
             isLingering = true;
-            linger.flushLater(nanoClock.getAsLong() - batch.proposedNanos(), () -> endLinger(number));
+            linger.flushLater(entryNanos, () -> endLinger(number));
         }
     }
 

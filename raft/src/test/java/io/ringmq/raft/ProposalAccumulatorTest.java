@@ -33,10 +33,12 @@ class ProposalAccumulatorTest {
     private final List<Long> terms = new ArrayList<>();
     private final List<Runnable> laterFlushes = new ArrayList<>();
     private boolean isSaturated;
+    private long nowNanos;
     private final ProposalAccumulator accumulator = new ProposalAccumulator(
             OPTIONS,
             MAX_PROPOSAL_BYTES,
             (batch, term) -> {
+                batch.markProposed(nowNanos);
                 proposed.add(batch);
                 terms.add(term);
             },
@@ -52,7 +54,7 @@ class ProposalAccumulatorTest {
                     laterFlushes.add(flush);
                 }
             },
-            () -> 0);
+            () -> nowNanos);
 
     private Outcome propose(String... texts) {
         return propose(Runnable::run, texts);
@@ -91,6 +93,28 @@ class ProposalAccumulatorTest {
         propose("y".repeat(600));
         assertEquals(3, proposed.size());
         assertEquals(List.of("x".repeat(600)), texts(proposed.get(2)));
+    }
+
+    @Test
+    void proposalsThatHaveWaitedDoNotFollowAnOverdueEntry() {
+        isSaturated = true;
+        accumulator.start(7);
+        propose("a");
+        nowNanos += 10;
+        closure(0).run(Status.OK());
+        propose("b");
+        nowNanos += 1_000;
+        for (int i = 0; i < ProposalAccumulator.LARGE_BATCH_PROPOSALS; i++) {
+            propose("c");
+        }
+        // A ring that commits nothing is no longer busy.
+        isSaturated = false;
+        propose("d");
+        assertEquals(2, proposed.size());
+
+        closure(1).run(Status.OK());
+        assertEquals(
+                ProposalAccumulator.LARGE_BATCH_PROPOSALS + 1, proposed.get(2).proposals());
     }
 
     @Test
