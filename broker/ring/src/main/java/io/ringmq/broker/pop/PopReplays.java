@@ -140,14 +140,24 @@ final class PopReplays {
             dueMs.replace(held, nowMs());
             return false;
         }
+        PopBatch original = asFirstDelivered(held);
         Outcome<List<ApplyResult>> replaying = pop.outcome()
                 .after(results -> onWorker.accept(
                         results.get(0) instanceof ApplyResult.Applied
                                         && !selection.entries().isEmpty()
-                                ? () -> pop.outcome().done(reader.readAgain(pop.request(), selection, held.batch()))
+                                ? () -> pop.outcome().done(reader.readAgain(pop.request(), selection, original))
                                 : otherwise));
         proposals.propose(records(pop.request().holder(), held, offsets, selection), replaying);
         return true;
+    }
+
+    /** Returns the batch as its receipts name it. The key of an ordered batch moves on with each acknowledgement. */
+    private PopBatch asFirstDelivered(HeldBatch held) {
+        PopBatch key = held.batch();
+        OrderedBatch ordered = held.inOrder() ? pops.orderedBatch(key.queue()) : null;
+        return ordered == null
+                ? key
+                : new PopBatch(key.queue(), ordered.messages().get(0).offset(), key.popTimeMs());
     }
 
     /**

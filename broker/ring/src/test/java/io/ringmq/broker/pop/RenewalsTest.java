@@ -247,8 +247,7 @@ class RenewalsTest {
             assertEquals(List.of(1L), again.offsets());
             assertEquals(inOrder ? List.of(0) : List.of(), again.deliveries());
             assertEquals("b", TestRing.text(MessageLayout.read(again.messages())));
-            assertEquals(batch.deliveryId().popTimeMs(), again.deliveryId().popTimeMs());
-            assertTrue(inOrder || batch.deliveryId().equals(again.deliveryId()));
+            assertEquals(batch.deliveryId(), again.deliveryId());
             assertNothingFor(CONSUMER.id());
         }
 

@@ -80,7 +80,7 @@ class RepeatedAttemptTest {
         Batch again = batch(pop(0));
 
         assertEquals(List.of(1L), again.offsets());
-        assertEquals(first.deliveryId().popTimeMs(), again.deliveryId().popTimeMs());
+        assertEquals(first.deliveryId(), again.deliveryId());
     }
 
     @Test
