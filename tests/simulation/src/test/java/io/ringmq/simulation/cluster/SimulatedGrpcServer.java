@@ -195,7 +195,14 @@ final class SimulatedGrpcServer implements GrpcServer, ConnectionListener {
         private void ping(long number) {
             connection
                     .invoke(GrpcFrames.of(FrameType.PING, "", List.of()), PING_MS)
-                    .thenRun(() -> process.after(0, () -> reads.onPingAcknowledged(number)));
+                    .thenRun(() -> process.after(0, () -> readAcknowledgement(number)));
+        }
+
+        /** A closed connection drops its unread cancellations, so it must drop the acknowledgements behind them too. */
+        private void readAcknowledgement(long number) {
+            if (isOpen()) {
+                reads.onPingAcknowledged(number);
+            }
         }
 
         void pingIfIdle() {
