@@ -41,6 +41,9 @@ public final class TopicBodies {
          */
         public static final String LATE_SENDS = "late.sends";
 
+        /** The attribute that enables deduplication of retried sends. */
+        public static final String DEDUPLICATION = "deduplication";
+
         /**
          * The attribute of a topic that refuses all sends, whatever its permission and its route say. A tool sets it
          * while it changes the queues of an ordered topic.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -31,6 +32,10 @@ public final class TopicRules {
 
     private static final int DEFAULT_QUEUES = 8;
     private static final String KEEP_ALIASES_IGNORED = "-" + TopicRetention.ATTRIBUTE;
+
+    /** The values that mean the same as an absent attribute. */
+    private static final Map<String, String> DEFAULT_ATTRIBUTES =
+            Map.of(TopicConfig.DEDUPLICATION, "false", TopicConfig.CLEANUP_POLICY, "DELETE");
 
     private TopicRules() {}
 
@@ -88,7 +93,7 @@ public final class TopicRules {
             UnaryOperator<TopicConfig> options,
             Function<TopicConfig, RuntimeException> conflict) {
         for (TopicConfig config : existing) {
-            if (!options.apply(config).equals(config)) {
+            if (!withoutDefaults(options.apply(config)).equals(withoutDefaults(config))) {
                 throw conflict.apply(config);
             }
         }
@@ -96,7 +101,22 @@ public final class TopicRules {
         boolean compacted = existing.stream().anyMatch(TopicRules::isCompacted);
         return isTable || (compacted && !isCompacted(options.apply(defaults(topic))))
                 ? Optional.empty()
-                : Optional.of(change(existing.isEmpty() ? defaults(topic) : existing.get(0), options));
+                : Optional.of(
+                        existing.isEmpty()
+                                ? change(defaults(topic), options)
+                                : change(existing.get(0), UnaryOperator.identity()));
+    }
+
+    private static TopicConfig withoutDefaults(TopicConfig topic) {
+        Map<String, String> attributes = new TreeMap<>(topic.attributes());
+        attributes.entrySet().removeIf(each -> each.getValue().equalsIgnoreCase(DEFAULT_ATTRIBUTES.get(each.getKey())));
+        return with(
+                topic,
+                topic.readQueueNums(),
+                topic.writeQueueNums(),
+                Permissions.isReadable(topic.perm()),
+                Permissions.isWritable(topic.perm()),
+                attributes);
     }
 
     public static Command createTable(String table) {

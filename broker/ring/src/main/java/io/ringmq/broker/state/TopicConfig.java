@@ -40,7 +40,7 @@ public record TopicConfig(
     public static final String MULTI_TAG = "MULTI_TAG";
 
     /** The attribute that enables deduplication of retried sends. Its value is true or false. */
-    public static final String DEDUPLICATION = "deduplication";
+    public static final String DEDUPLICATION = TopicBodies.TopicConfig.DEDUPLICATION;
 
     /** The attribute that holds the type of messages that a topic is for, such as FIFO or PRIORITY. */
     public static final String MESSAGE_TYPE = "message.type";
