@@ -3,6 +3,7 @@ package io.ringmq.client.call;
 import io.ringmq.client.internal.Internal;
 import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the pulls of a queue to the replica that the last response suggested for this client's zone. Falls back to the
  * leader if there is no suggestion or that replica fails. Other suggestions, such as Apache RocketMQ's, are ignored.
+ * Each pull names the epoch of the group's progress that was last seen, so that no replica serves it from an earlier one.
  * Thread-safe.
  */
 @Internal
@@ -40,10 +42,10 @@ public final class ZonePulls {
     static final long AVOIDED_MS = 30_000;
 
     /**
-     * The most suggestions that are cached. At this limit the cache is cleared, and each queue pulls from its leader
-     * once.
+     * The most suggestions, and the most epochs, that are cached. At this limit a cache is cleared, and the next responses
+     * fill it again.
      */
-    private static final int MAX_SUGGESTIONS = 65_536;
+    private static final int MAX_QUEUES = 65_536;
 
     private static final long LEADER_ID = 0;
     private static final Logger LOG = LoggerFactory.getLogger(ZonePulls.class);
@@ -51,6 +53,7 @@ public final class ZonePulls {
     private final LeaderCalls calls;
     private final @Nullable String zone;
     private final Map<MessageQueue, Long> suggested = new ConcurrentHashMap<>();
+    private final Map<MessageQueue, Long> epochs = new ConcurrentHashMap<>();
     private final Map<String, Long> avoidedUntilMs = new ConcurrentHashMap<>();
 
     /**
@@ -68,14 +71,37 @@ public final class ZonePulls {
      * attempt at a suggested replica does not count against the limits.
      */
     public CompletableFuture<Command> pull(CallLimits limits, MessageQueue queue, Command pull) {
-        Command request = zone == null ? pull : ZoneFields.from(zone, pull);
+        long epoch = epochs.getOrDefault(queue, 0L);
+        Command request = EpochFields.withSeenEpoch(zone == null ? pull : ZoneFields.from(zone, pull), epoch);
         Long brokerId = suggested.remove(queue);
         CompletableFuture<Command> response = brokerId == null
                 ? atLeader(limits, queue, request)
                 : calls.route(queue.topic(), false)
                         .thenCompose(route ->
                                 at(suggestedAddress(route, queue.brokerName(), brokerId), limits, queue, request));
-        return response.thenApply(pulled -> recordSuggestion(queue, pulled));
+        return response.thenApply(pulled -> {
+            recordEpoch(queue, epoch, EpochFields.seenEpoch(pulled));
+            return recordSuggestion(queue, pulled);
+        });
+    }
+
+    /** Records the epoch in a response to QUERY_CONSUMER_OFFSET, at whose offset the pulls of a queue may continue. */
+    public void offsetQueried(MessageQueue queue, Command response) {
+        recordEpoch(queue, EpochFields.NONE, EpochFields.epoch(response));
+    }
+
+    /**
+     * Keeps the later epoch, because responses may overtake each other. A replica that was sent the known epoch reports an
+     * earlier one only after it has caught up, so the ring has then started over.
+     */
+    private void recordEpoch(MessageQueue queue, long sent, long reported) {
+        if (reported == EpochFields.NONE || reported == sent) {
+            return;
+        }
+        if (epochs.size() >= MAX_QUEUES) {
+            epochs.clear();
+        }
+        epochs.merge(queue, reported, (known, next) -> known == sent ? next : Math.max(known, next));
     }
 
     /**
@@ -130,7 +156,7 @@ public final class ZonePulls {
     private Command recordSuggestion(MessageQueue queue, Command response) {
         if (PULLED.contains(response.code()) && ZoneFields.isSuggestedByZone(response)) {
             long brokerId = PullMessageResponseHeader.parse(response).suggestedBrokerId();
-            if (suggested.size() >= MAX_SUGGESTIONS) {
+            if (suggested.size() >= MAX_QUEUES) {
                 suggested.clear();
             }
             forgetOtherLeader(queue.brokerName(), response.fields().get(LeaderFields.ADDRESS));

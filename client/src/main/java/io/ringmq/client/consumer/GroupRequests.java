@@ -65,7 +65,11 @@ final class GroupRequests {
         this.options = options;
         this.calls = calls;
         this.pulls = pulls;
-        this.offsetRequests = new OffsetRequests(calls);
+        this.offsetRequests = new OffsetRequests(calls, pulls::offsetQueried);
+    }
+
+    OffsetRequests offsets() {
+        return offsetRequests;
     }
 
     /** Queries one ring of a topic for the group's members. */

@@ -16,6 +16,7 @@ import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,16 +28,21 @@ final class OffsetRequests {
     static final long NONE = -1;
 
     private final LeaderCalls calls;
+    private final BiConsumer<MessageQueue, Command> onQueried;
 
-    OffsetRequests(LeaderCalls calls) {
+    /** Creates a sender that passes each response about a committed offset to a listener. */
+    OffsetRequests(LeaderCalls calls, BiConsumer<MessageQueue, Command> onQueried) {
         this.calls = calls;
+        this.onQueried = onQueried;
     }
 
     /** Returns a group's committed offset, or {@link #NONE}. */
     CompletableFuture<Long> committedOffset(String group, MessageQueue queue) {
         QueryConsumerOffsetHeader header = new QueryConsumerOffsetHeader(group, queue.topic(), queue.queueId(), false);
-        return call(queue, RequestCode.QUERY_CONSUMER_OFFSET, header)
-                .thenApply(response -> response.code() == ResponseCode.QUERY_NOT_FOUND ? NONE : offset(response));
+        return call(queue, RequestCode.QUERY_CONSUMER_OFFSET, header).thenApply(response -> {
+            onQueried.accept(queue, response);
+            return response.code() == ResponseCode.QUERY_NOT_FOUND ? NONE : offset(response);
+        });
     }
 
     /**

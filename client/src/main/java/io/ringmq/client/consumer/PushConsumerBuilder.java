@@ -319,7 +319,7 @@ public final class PushConsumerBuilder {
                 options,
                 requests,
                 new Redelivery(requests, new RetryTopicSender(group, network.calls(), clock)),
-                new StartOffsets(network.calls(), broadcast ? null : group, start, startedMs),
+                new StartOffsets(requests.offsets(), broadcast ? null : group, start, startedMs),
                 new ListenerPool(network.threads(), group, handler, client.interceptors(), maxMessagesPerCall, threads),
                 network.timer(),
                 new AtomicInteger());

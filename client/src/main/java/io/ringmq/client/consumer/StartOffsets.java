@@ -64,7 +64,11 @@ public final class StartOffsets {
      * @param startedMs the time when the consumer was started, in milliseconds since the epoch
      */
     public StartOffsets(LeaderCalls calls, @Nullable String group, Start start, long startedMs) {
-        this.requests = new OffsetRequests(calls);
+        this(new OffsetRequests(calls, (queue, response) -> {}), group, start, startedMs);
+    }
+
+    StartOffsets(OffsetRequests requests, @Nullable String group, Start start, long startedMs) {
+        this.requests = requests;
         this.group = group;
         this.start = start;
         this.startedMs = startedMs;

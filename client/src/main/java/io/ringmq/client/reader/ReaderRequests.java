@@ -113,6 +113,7 @@ final class ReaderRequests {
         Header header = new QueryConsumerOffsetHeader(group(), queue.topic(), queue.queueId(), false);
         return call(queue, RequestCode.QUERY_CONSUMER_OFFSET, header)
                 .thenCompose(response -> {
+                    pulls.offsetQueried(queue, response);
                     long epoch = EpochFields.epoch(response);
                     if (response.code() != ResponseCode.QUERY_NOT_FOUND) {
                         return CompletableFuture.completedFuture(new GroupOffset(offsetIn(response, queue), epoch));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.ringmq.client.fake.FakeNameserver;
 import io.ringmq.client.fake.FakeNode;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
@@ -78,6 +79,30 @@ class ZonePullsTest {
                         follower.requests(RequestCode.PULL_MESSAGE).get(0)));
         responses(follower, ResponseCode.PULL_NOT_FOUND, 0, true);
         assertEquals("FL", pull(2));
+    }
+
+    @Test
+    void namesTheEpochThatItHasSeen() {
+        AtomicLong epoch = new AtomicLong(7);
+        leader.on(
+                RequestCode.PULL_MESSAGE,
+                (request, responder) -> responder.reply(
+                        EpochFields.withSeenEpoch(request.reply(ResponseCode.PULL_NOT_FOUND, "L"), epoch.get())));
+        MessageQueue queue = new MessageQueue("T", "r0", 0);
+        Command offset =
+                Command.request(RequestCode.QUERY_CONSUMER_OFFSET, Map.of()).reply(ResponseCode.SUCCESS, null);
+        pulls.offsetQueried(queue, EpochFields.withEpoch(offset, 5));
+        pull(1);
+        // A late response changes nothing, but a ring that has started over does.
+        pulls.offsetQueried(queue, EpochFields.withEpoch(offset, 5));
+        epoch.set(2);
+        pull(2);
+
+        assertEquals(
+                List.of(5L, 7L, 2L),
+                leader.requests(RequestCode.PULL_MESSAGE).stream()
+                        .map(EpochFields::seenEpoch)
+                        .toList());
     }
 
     @Test

@@ -16,6 +16,10 @@ import java.util.stream.Collectors;
  */
 public final class EpochFields {
 
+    /** The result of {@link #seenEpoch} for a command that names none. */
+    public static final long NONE = -1;
+
+    private static final String SEEN_EPOCH = "seenEpoch";
     private static final String EPOCH = "progressEpoch";
     private static final String EPOCHS = "progressEpochs";
     private static final String LAST_VERSION = "lastVersion";
@@ -33,6 +37,19 @@ public final class EpochFields {
     /** Returns the epoch that {@link #withEpoch} added. */
     public static long epoch(Command response) {
         return new HeaderReader(response).number(EPOCH, 0);
+    }
+
+    /**
+     * Adds to a pull the epoch of the group's progress that its consumer has seen, or to the response the epoch that the
+     * replica has seen. A replica with an earlier epoch than the pull may have other messages at its offset.
+     */
+    public static Command withSeenEpoch(Command command, long epoch) {
+        return command.withField(SEEN_EPOCH, Long.toString(epoch));
+    }
+
+    /** Returns the epoch that {@link #withSeenEpoch} added, or {@link #NONE}. */
+    public static long seenEpoch(Command command) {
+        return new HeaderReader(command).number(SEEN_EPOCH, NONE);
     }
 
     /** Adds to a commit that a follower relays the epoch to which its offset belongs, even if that is 0. */

@@ -131,7 +131,7 @@ public final class PullFeature implements Feature.ArrivalListener {
         }
         Consumer<PullResult> reply = pulled -> reply(request, responder, zone, pull, pulled);
         Outcome<PullResult> outcome = call.replying(reply);
-        pulls.run(call, pull, byZone, outcome, refusal -> {
+        Consumer<Refusal> refuse = refusal -> {
             Reason reason = refusal.reason();
             // The leader may have received the heartbeat that this node lacks.
             boolean lacksHeartbeat = reason == Reason.UNKNOWN_SUBSCRIPTION || reason == Reason.STALE_SUBSCRIPTION;
@@ -145,7 +145,13 @@ public final class PullFeature implements Feature.ArrivalListener {
             } else {
                 outcome.refused(refusal);
             }
-        });
+        };
+        if (EpochFields.seenEpoch(request) > view.progressEpoch(pull.group(), pull.topic())) {
+            // The offset may belong to a recreated topic, while this replica still has the deleted one.
+            pulls.runAfterBarrier(call, pull, byZone, outcome, refuse);
+        } else {
+            pulls.run(call, pull, byZone, outcome, refuse);
+        }
     }
 
     /**
@@ -211,6 +217,9 @@ public final class PullFeature implements Feature.ArrivalListener {
         response = zone.isEmpty() ? response : ZoneFields.suggestedByZone(withLeaderAddress(response, suggested));
         if (pulled.nextAction() == NextAction.NOTHING && LeaderFields.isRedirectable(request)) {
             response = EpochFields.withEpoch(response, view.progressEpoch(pull.group(), pull.topic()));
+        }
+        if (pulled.nextAction() != NextAction.ASK_LEADER && EpochFields.seenEpoch(request) != EpochFields.NONE) {
+            response = EpochFields.withSeenEpoch(response, view.progressEpoch(pull.group(), pull.topic()));
         }
         if (pulled.nextAction() == NextAction.MESSAGES) {
             zoneTraffic.pulled(

@@ -138,13 +138,19 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
                 refuse.accept(e.refusal());
                 return;
             }
-            Refusal uncertain = new Refusal(
-                    Reason.UNAVAILABLE,
-                    "this replica cannot serve the pull, and may not be up to date; try again, or ask the leader");
-            proposals.afterBarrier(
-                    () -> workers.resume(call, () -> startAfterBarrier(call, request, byZone, outcome, refuse)),
-                    () -> workers.resume(call, () -> refuse.accept(uncertain)));
+            runAfterBarrier(call, request, byZone, outcome, refuse);
         }
+    }
+
+    /** Runs a pull once this replica has applied everything that is committed, and refuses it if that is uncertain. */
+    void runAfterBarrier(
+            Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome, Consumer<Refusal> refuse) {
+        Refusal uncertain = new Refusal(
+                Reason.UNAVAILABLE,
+                "this replica cannot serve the pull, and may not be up to date; try again, or ask the leader");
+        proposals.afterBarrier(
+                () -> workers.resume(call, () -> startAfterBarrier(call, request, byZone, outcome, refuse)),
+                () -> workers.resume(call, () -> refuse.accept(uncertain)));
     }
 
     private void startAfterBarrier(
