@@ -146,12 +146,24 @@ public final class PullFeature implements Feature.ArrivalListener {
                 outcome.refused(refusal);
             }
         };
-        if (EpochFields.seenEpoch(request) > view.progressEpoch(pull.group(), pull.topic())) {
+        if (mayBeAhead(request, pull)) {
             // The offset may belong to a recreated topic, while this replica still has the deleted one.
             pulls.runAfterBarrier(call, pull, byZone, outcome, refuse);
         } else {
             pulls.run(call, pull, byZone, outcome, refuse);
         }
+    }
+
+    /**
+     * Returns whether a consumer may have started over in a way that this replica has not applied. A stock consumer names
+     * no epoch, so the only sign is that it reads what its group has committed.
+     */
+    private boolean mayBeAhead(Command request, PullRequest pull) {
+        long seenEpoch = EpochFields.seenEpoch(request);
+        return seenEpoch == EpochFields.NONE
+                ? !proposals.isLeader()
+                        && pull.offset() < view.committedOffset(pull.group(), pull.topic(), pull.queueId())
+                : seenEpoch > view.progressEpoch(pull.group(), pull.topic());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.ringmq.broker.twin.Reply;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.header.EpochFields;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -39,6 +40,19 @@ class StaleReplicaPullTest {
         group.lagBehind(List.of(Records.deleteTopic("t")));
 
         pull(epoch + 1).response(ResponseCode.TOPIC_NOT_EXIST);
+    }
+
+    @Test
+    void followerCatchesUpBeforeAStockConsumerReadsCommittedMessagesAgain() {
+        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*"));
+        ring.handle(pull).response(ResponseCode.SUCCESS);
+        ring.handle(
+                Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 1)));
+        ring.timer.advance(100);
+        group.follow(new RaftPeer("10.0.0.2", 9911));
+        group.lagBehind(List.of(Records.deleteTopic("t")));
+
+        ring.handle(pull).response(ResponseCode.TOPIC_NOT_EXIST);
     }
 
     @Test
