@@ -148,6 +148,9 @@ public final class FailureDetector {
             leader = from;
             leaderTerm = term;
             deadTerm = NO_TERM;
+        } else {
+            // After a partition, TCP delivers a deposed leader's requests at long intervals, which are no pauses.
+            contacts.remove(from);
         }
     }
 

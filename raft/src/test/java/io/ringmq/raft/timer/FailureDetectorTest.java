@@ -86,6 +86,17 @@ class FailureDetectorTest {
     }
 
     @Test
+    void theTimeBetweenLateRequestsOfADeposedLeaderIsNoPause() {
+        detector.onRequest("leader", 1);
+        run(MAX_MS + 1);
+        detector.onRequest("b", 2);
+        detector.onRequest("leader", 1);
+        run(1_000);
+        detector.onRequest("leader", 1);
+        assertEquals(CONFIGURED_MS, timeoutMs());
+    }
+
+    @Test
     void aRestartIsNoPause() {
         detector.onResponse("b", 1);
         run(20);
