@@ -41,7 +41,7 @@ final class ProposalAccumulator {
     static final int LARGE_BATCH_PROPOSALS = 32;
 
     /** An entry is overdue after this multiple of the time for which entries are usually in flight. */
-    private static final int OVERDUE_FACTOR = 3;
+    private static final int OVERDUE_FACTOR = 2;
 
     /** Starts replicating a batch. The end of the replication must be reported with {@link #completed}. */
     interface Proposer {
