@@ -68,8 +68,8 @@ final class Sweep {
                 .filter(snapshot -> snapshot.name(id).compareTo(firstKept) >= 0)
                 .toList();
         // A description that cannot be read may be of a later release, and may need any file.
-        if (!kept.isEmpty() && snapshots.unusable().tailMap(firstKept).isEmpty()) {
-            deleteFiles(kept);
+        if (base != null && snapshots.unusable().tailMap(firstKept).isEmpty()) {
+            deleteFiles(kept, base.index());
         }
         if (base != null) {
             sweepLog(
@@ -110,14 +110,16 @@ final class Sweep {
                 .orElse(null);
     }
 
-    /** Deletes unused files, except for those of snapshots that are still being uploaded. */
-    private void deleteFiles(List<SnapshotObject> kept) throws IOException {
+    /**
+     * Deletes the unused files from before the base. A later one may still get its description, even if a newer snapshot
+     * is complete: a request that has timed out can take effect, and a former leader can finish its upload.
+     */
+    private void deleteFiles(List<SnapshotObject> kept, long baseIndex) throws IOException {
         Set<FileObject> used =
                 kept.stream().flatMap(snapshot -> snapshot.files().stream()).collect(Collectors.toSet());
-        long newestIndex = kept.get(kept.size() - 1).index();
         forEach(id.fileDirectory(), entry -> {
             FileObject file = FileObject.parse(id, entry.name());
-            if (file != null && file.index() < newestIndex && !used.contains(file)) {
+            if (file != null && file.index() < baseIndex && !used.contains(file)) {
                 delete(entry.name());
             }
             return true;

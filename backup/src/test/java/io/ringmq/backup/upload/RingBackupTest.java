@@ -261,6 +261,36 @@ class RingBackupTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFilesOfAnUnfinishedSnapshotStayForTheWindow(boolean descriptionArrives) throws IOException {
+        ring.run(WINDOW_SECONDS + 200, 8);
+        List<Runnable> late = new ArrayList<>();
+        ring.setFaults((call, name, effect) -> {
+            if (call == Call.PUT && name.startsWith(ring.id.snapshotDirectory())) {
+                late.add(effect);
+                AWAY.before(call, name, effect);
+            }
+        });
+        ring.leader().retainFrom(0);
+        ring.run(5, 8);
+        ring.setFaults(NO_FAULTS);
+        ring.leader().retainFrom(0);
+        ring.run(WINDOW_SECONDS / 2, 8);
+        assertEquals(1, late.size());
+        assertEquals(2, names("snapshots/").size());
+
+        if (descriptionArrives) {
+            late.forEach(Runnable::run);
+        }
+        assertEquals(List.of(), PointSelector.problems(ring.points()));
+
+        ring.run(WINDOW_SECONDS, 0);
+        ring.assertComplete();
+        assertEquals(1, names("snapshots/").size());
+        assertEquals(2, names("files/").size());
+    }
+
     @Test
     void changedSettingsReachTheBackupAtOnce() throws IOException {
         ring.run(10, 0);
