@@ -3,7 +3,10 @@ package io.ringmq.simulation.cluster;
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.RestorePoints;
 import io.ringmq.broker.ring.Ring;
+import io.ringmq.broker.state.ArchiveState;
+import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.store.state.MemoryStateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +29,8 @@ public final class Backup {
     private final SimulatedCluster cluster;
     private final @Nullable BackupId uploads;
     private final Map<Queue, Long> ends = new HashMap<>();
+    private final long takenMs;
+    private final List<Pack> packs;
 
     private Backup(SimulatedCluster cluster, SimulatedRing ring, Replica source, List<Replica> holders) {
         this.cluster = cluster;
@@ -42,6 +47,16 @@ public final class Backup {
                 ends.put(new Queue(topic.name(), id), view.maxOffset(topic.name(), id));
             }
         });
+        takenMs = cluster.scheduler.millis();
+        packs = unexpiredPacks(((SharedState) view).archive());
+    }
+
+    private static List<Pack> unexpiredPacks(ArchiveState archive) {
+        return archive.index().packsAfter(null, Integer.MAX_VALUE).stream()
+                .filter(pack -> archive.topics().stream()
+                        .anyMatch(topic -> topic.id() == pack.topicId()
+                                && pack.position() >= topic.extent().start().position()))
+                .toList();
     }
 
     /**
@@ -61,6 +76,11 @@ public final class Backup {
     /** Returns the end offset of a queue, or 0 if the backup does not have it. */
     public long end(String topic, int queueId) {
         return ends.getOrDefault(new Queue(topic, queueId), 0L);
+    }
+
+    /** Returns whether the backup is so old that the ring was right to delete a pack which it needs. */
+    public boolean hasOutlivedItsArchive() {
+        return packs.stream().anyMatch(pack -> cluster.bucket.hasDulyDeleted(pack, takenMs));
     }
 
     /** Kills the replicas, replaces their files, runs a task, and starts those that were running. */

@@ -8,6 +8,7 @@ import io.ringmq.backup.upload.BackupOptions;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.runtime.ArchiveTarget;
 import io.ringmq.broker.runtime.BackupTarget;
+import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ public final class SimulatedBucket {
     private final Scheduler scheduler;
     private final Map<Node, Trouble> troubles = new HashMap<>();
 
+    /** The time of the first request to delete each object of the archives. */
+    private final Map<String, Long> packDeletionsMs = new HashMap<>();
+
     private record Trouble(double failingShare, RandomGenerator random) {}
 
     SimulatedBucket(Scheduler scheduler) {
@@ -57,10 +61,22 @@ public final class SimulatedBucket {
     ArchiveTarget archive(Node node, SimulatedProcess process) {
         Executor threads = task -> process.after(START_DELAY_MS, task);
         return new ArchiveTarget(
-                store.through((call, name, effect) -> request(node, call, effect)),
+                store.through((call, name, effect) -> {
+                    if (call == Call.DELETE) {
+                        packDeletionsMs.putIfAbsent(name, scheduler.millis());
+                    }
+                    request(node, call, effect);
+                }),
                 new ArchiveTarget.Threads(threads, threads),
                 KEEP_EXPIRED_MS,
                 false);
+    }
+
+    /** Returns whether a pack that had not expired at some time was kept for long enough after it, and then deleted. */
+    boolean hasDulyDeleted(Pack pack, long unexpiredMs) {
+        return packDeletionsMs.entrySet().stream()
+                .anyMatch(deletion -> deletion.getKey().contains(pack.label())
+                        && deletion.getValue() >= unexpiredMs + KEEP_EXPIRED_MS);
     }
 
     private void request(Node node, Call call, Runnable effect) throws ObjectStoreException {

@@ -50,6 +50,10 @@ public final class RingRestore {
             if (simulation.model(QueueModel.class).hasForgottenSince(ring.name, backupMs)) {
                 return;
             }
+            if (backup.hasOutlivedItsArchive()) {
+                cluster.trace.event("the backup of " + ring.name + " has outlived its archive");
+                return;
+            }
             cluster.trace.event("restore of " + ring.name);
             Restores.Restore restore =
                     new Restores.Restore(ring.name, backupMs, cluster.scheduler.millis(), backup::end);
