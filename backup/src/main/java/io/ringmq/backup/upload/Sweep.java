@@ -44,6 +44,12 @@ final class Sweep {
     /** The last restore point before the window, or null. */
     private @Nullable LogObject firstPoint;
 
+    /** Whether a file that stays belongs to no complete snapshot. */
+    private boolean hasUnfinishedSnapshot;
+
+    /** The physical offset of the first log object that was uploaded within the window. */
+    private long firstRecentOffset = Long.MAX_VALUE;
+
     Sweep(Destination destination, LogListing listing, long nowMs) {
         this.destination = destination;
         this.store = destination.store();
@@ -56,7 +62,7 @@ final class Sweep {
     /** Sweeps, and returns the complete snapshots that stay. */
     List<SnapshotObject> run(StoredSnapshots snapshots) throws IOException {
         List<ObjectStore.Entry> entries = SnapshotObject.list(store, id);
-        findFirstPoint();
+        findWindowStart();
         SnapshotObject base = firstPoint == null ? null : base(snapshots, entries, firstPoint.lastIndex());
         String firstKept = base == null ? "" : base.name(id);
         for (ObjectStore.Entry entry : entries) {
@@ -72,24 +78,27 @@ final class Sweep {
             deleteFiles(kept, base.index());
         }
         if (base != null) {
-            sweepLog(
-                    base.index(),
-                    kept.stream()
-                            .mapToLong(SnapshotObject::logStartOffset)
-                            .min()
-                            .orElseThrow());
+            long neededOffset = kept.stream()
+                    .mapToLong(SnapshotObject::logStartOffset)
+                    .min()
+                    .orElseThrow();
+            // A leader with a longer log uploads the front of that log before its snapshot.
+            sweepLog(base.index(), hasUnfinishedSnapshot ? Math.min(neededOffset, firstRecentOffset) : neededOffset);
             deleteGaps(base.index());
         }
         return kept;
     }
 
-    private void findFirstPoint() throws IOException {
+    private void findWindowStart() throws IOException {
         forEach(id.logDirectory(), entry -> {
             LogObject object = LogObject.parse(id, entry.name());
+            boolean old = entry.modifiedMs() <= windowStartMs;
+            if (object != null && !old) {
+                firstRecentOffset = Math.min(firstRecentOffset, object.startOffset());
+            }
             if (object == null || !object.hasTime()) {
                 return true;
             }
-            boolean old = entry.modifiedMs() <= windowStartMs;
             if (old && object.timeMs() <= nodeWindowStartMs) {
                 firstPoint = object;
             }
@@ -119,8 +128,13 @@ final class Sweep {
                 kept.stream().flatMap(snapshot -> snapshot.files().stream()).collect(Collectors.toSet());
         forEach(id.fileDirectory(), entry -> {
             FileObject file = FileObject.parse(id, entry.name());
-            if (file != null && file.index() < baseIndex && !used.contains(file)) {
+            if (file == null || used.contains(file)) {
+                return true;
+            }
+            if (file.index() < baseIndex) {
                 delete(entry.name());
+            } else {
+                hasUnfinishedSnapshot = true;
             }
             return true;
         });
