@@ -19,7 +19,8 @@ final class Options {
                        with --coverage, prints the share of the ring's branches that the seeds have reached;
                        with --unreached, lists the request codes and record types that no seed has reached
                    ./scripts/simulate --seed=SEED [--shrink] [--frames] [--twice] [PLAN]
-                       runs one seed and prints its events, or with --frames every frame
+                       runs one seed and prints its events, or with --frames every frame;
+                       shrinks a failure with --shrink, or if no other option is given
             PLAN:  --workloads=A,B  --faults=A,B   these instead of the seed's own
                    --with=A,B                      these workloads and faults as well
                    --steps=600                     the length of the phase with faults, in steps of 100 ms
