@@ -22,6 +22,7 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.broker.time.Timer;
@@ -135,7 +136,7 @@ public final class PullFeature implements Feature.ArrivalListener {
             Reason reason = refusal.reason();
             // The leader may have received the heartbeat that this node lacks.
             boolean lacksHeartbeat = reason == Reason.UNKNOWN_SUBSCRIPTION || reason == Reason.STALE_SUBSCRIPTION;
-            if (byZone && !replicas.serves() && !proposals.isLeader()) {
+            if (isForLeader(byZone)) {
                 // This replica may be stale, and a refusal cannot suggest another replica.
                 PullResult unknown =
                         new PullResult(NextAction.ASK_LEADER, QueueReadResult.unknownAt(pull.offset()), null);
@@ -146,7 +147,7 @@ public final class PullFeature implements Feature.ArrivalListener {
                 outcome.refused(refusal);
             }
         };
-        if (mayBeAhead(request, pull)) {
+        if (mayBeAhead(request, pull) && !isForLeader(byZone)) {
             // The offset may belong to a recreated topic, while this replica still has the deleted one.
             pulls.runAfterBarrier(call, pull, byZone, outcome, refuse);
         } else {
@@ -154,13 +155,17 @@ public final class PullFeature implements Feature.ArrivalListener {
         }
     }
 
+    private boolean isForLeader(boolean byZone) {
+        return byZone && !replicas.serves() && !proposals.isLeader();
+    }
+
     /**
-     * Returns whether a consumer may have started over in a way that this replica has not applied. A stock consumer names
-     * no epoch, so the only sign is that it reads what its group has committed.
+     * Returns whether a consumer may have started over in a way that this replica has not applied. For a stock consumer,
+     * and in a ring without epochs, the only sign is that the consumer reads what its group has committed.
      */
     private boolean mayBeAhead(Command request, PullRequest pull) {
         long seenEpoch = EpochFields.seenEpoch(request);
-        return seenEpoch == EpochFields.NONE
+        return seenEpoch == EpochFields.NONE || (seenEpoch == 0 && view.featureLevel() < FeatureLevel.LEVEL_4)
                 ? !proposals.isLeader()
                         && pull.offset() < view.committedOffset(pull.group(), pull.topic(), pull.queueId())
                 : seenEpoch > view.progressEpoch(pull.group(), pull.topic());

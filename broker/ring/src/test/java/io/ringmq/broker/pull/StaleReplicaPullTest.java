@@ -44,7 +44,20 @@ class StaleReplicaPullTest {
 
     @Test
     void followerCatchesUpBeforeAStockConsumerReadsCommittedMessagesAgain() {
-        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*"));
+        assertCatchesUpAfterCommit(ring, stockPull());
+    }
+
+    @Test
+    void ringWithoutEpochsTreatsTheSdkAsAStockConsumer() {
+        try (TestRing old = TestRing.upgraded(null)) {
+            old.createTopic("t", 1);
+            old.send("t", "old", "");
+            assertCatchesUpAfterCommit(old, EpochFields.withSeenEpoch(stockPull(), 0));
+        }
+    }
+
+    private static void assertCatchesUpAfterCommit(TestRing ring, Command pull) {
+        SoloRaftGroup group = (SoloRaftGroup) ring.group();
         ring.handle(pull).response(ResponseCode.SUCCESS);
         ring.handle(
                 Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 1)));
@@ -74,7 +87,10 @@ class StaleReplicaPullTest {
     }
 
     private Reply pull(long seenEpoch) {
-        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*"));
-        return ring.handle(EpochFields.withSeenEpoch(pull, seenEpoch));
+        return ring.handle(EpochFields.withSeenEpoch(stockPull(), seenEpoch));
+    }
+
+    private static Command stockPull() {
+        return Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*"));
     }
 }
