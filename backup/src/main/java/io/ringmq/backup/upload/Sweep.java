@@ -44,7 +44,7 @@ final class Sweep {
     /** The last restore point before the window, or null. */
     private @Nullable LogObject firstPoint;
 
-    /** Whether a file that stays belongs to no complete snapshot. */
+    /** Whether a file that stays may belong to no complete snapshot. */
     private boolean hasUnfinishedSnapshot;
 
     /** The physical offset of the first log object that was uploaded within the window. */
@@ -76,6 +76,8 @@ final class Sweep {
         // A description that cannot be read may be of a later release, and may need any file.
         if (base != null && snapshots.unusable().tailMap(firstKept).isEmpty()) {
             deleteFiles(kept, base.index());
+        } else {
+            hasUnfinishedSnapshot = true;
         }
         if (base != null) {
             long neededOffset = kept.stream()
