@@ -103,6 +103,7 @@ final class ProposalAccumulator {
         lock.lock();
         try {
             term = newTerm;
+            meanEntryNanos = 0;
         } finally {
             lock.unlock();
         }
