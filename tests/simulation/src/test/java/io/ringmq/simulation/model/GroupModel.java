@@ -196,7 +196,7 @@ public final class GroupModel implements Restores.Listener {
             for (OrderedCall call : group.calls) {
                 OrderedCall before = previous.put(call.queue, call);
                 // A new holder of the queue starts at the last commit, which may be anywhere in what is finished.
-                long due = before != null && before.epoch == call.epoch && !isRestoredBetween(before, call)
+                long due = before != null && before.epoch == call.epoch && !mayHaveLostRewind(group, before, call)
                         ? before.nextOffset()
                         : next.getOrDefault(call.queue, 0L);
                 if (call.offset > due && !group.mayJumpTo(call) && !group.followsLoss(call, retention)) {
@@ -216,11 +216,12 @@ public final class GroupModel implements Restores.Listener {
     }
 
     /** Returns whether a restore may have undone a rewind between two calls. */
-    private boolean isRestoredBetween(OrderedCall before, OrderedCall call) {
-        return restores.stream()
-                .anyMatch(restore -> restore.ring().equals(call.queue.ring())
-                        && before.atMs <= restore.restoreMs()
-                        && restore.restoreMs() <= call.atMs);
+    private boolean mayHaveLostRewind(Group group, OrderedCall before, OrderedCall call) {
+        return group.resets.stream().anyMatch(reset -> reset.maybeLost && reset.queue.equals(call.queue))
+                && restores.stream()
+                        .anyMatch(restore -> restore.ring().equals(call.queue.ring())
+                                && before.atMs <= restore.restoreMs()
+                                && restore.restoreMs() <= call.atMs);
     }
 
     /** Returns whether a call may be made by the last holder of a queue's lock before a recent restore. */

@@ -49,13 +49,15 @@ public final class RawPops implements Workload {
     private static final class Run {
         long epoch;
         long lastResponseMs;
+        long lastPopMs;
         boolean mayBeOvertaken;
 
-        /** Starts another run at and after a response whose request was in flight when the previous response came. */
-        void received(long requestMs, long nowMs) {
-            boolean concurrent = requestMs <= lastResponseMs;
-            epoch += concurrent || mayBeOvertaken ? 1 : 0;
-            mayBeOvertaken = concurrent;
+        /** Starts another run at and after a response that the previous one has overtaken. */
+        void received(long requestMs, long popMs, long nowMs) {
+            boolean overtaken = requestMs <= lastResponseMs && popMs <= lastPopMs;
+            epoch += overtaken || mayBeOvertaken ? 1 : 0;
+            mayBeOvertaken = overtaken;
+            lastPopMs = popMs;
             lastResponseMs = nowMs;
         }
     }
@@ -152,7 +154,7 @@ public final class RawPops implements Workload {
                 QueueModel.Queue queue = new QueueModel.Queue(TOPIC, ring.name, message.queueId());
                 Run run = runs.computeIfAbsent(queue, any -> new Run());
                 if (begun.add(message.queueId())) {
-                    run.received(request.bornMs(), nowMs);
+                    run.received(request.bornMs(), header.popTimeMs(), nowMs);
                 }
                 group.calledInOrder(queue, message.queueOffset(), "pops", run.epoch, true, nowMs);
             }
