@@ -33,6 +33,7 @@ public final class TimerModel implements Restores.Listener {
         private boolean recalledInBackup;
         private boolean maybeLost;
         private boolean recallMaybeLost;
+        private boolean mayFollowWallClock;
         private int inFlight = 1;
 
         private Timed(String topic, Kind kind, long sentMs, long delayMs, boolean once) {
@@ -46,6 +47,11 @@ public final class TimerModel implements Restores.Listener {
         public void sendEnded(boolean acknowledged, long nowMs) {
             inFlight--;
             acknowledgedMs = acknowledged ? nowMs : -1;
+        }
+
+        /** Records that a ring without a clock of its own may store the message, and turn a delay into an absolute time. */
+        public void sentBelowLevel4() {
+            mayFollowWallClock = kind == Kind.DELAY;
         }
 
         public void storedIn(String name) {
@@ -70,6 +76,13 @@ public final class TimerModel implements Restores.Listener {
 
         private long dueMs() {
             return sentMs + delayMs;
+        }
+
+        private boolean isEarly(long seenMs, ClockModel clocks) {
+            boolean byWallClock = clocks.latestShownMs(sentMs, seenMs) < dueMs();
+            return kind == Kind.ABSOLUTE
+                    ? byWallClock
+                    : clocks.isEarly(sentMs, delayMs, seenMs) && (byWallClock || !mayFollowWallClock);
         }
 
         /** Returns whether the message certainly waited for an absolute time. */
@@ -108,9 +121,7 @@ public final class TimerModel implements Restores.Listener {
                 if (timed.recalled && (timed.once || timed.kind == Kind.ABSOLUTE)) {
                     found.add(copy + " was recalled");
                 }
-                if (timed.kind == Kind.ABSOLUTE
-                        ? clocks.latestShownMs(timed.sentMs, copy.seenMs()) < timed.dueMs()
-                        : clocks.isEarly(timed.sentMs, timed.delayMs, copy.seenMs())) {
+                if (timed.isEarly(copy.seenMs(), clocks)) {
                     found.add(copy + " with " + timed.kind + " is " + (timed.dueMs() - copy.seenMs()) + " ms early");
                 }
             }

@@ -1,5 +1,6 @@
 package io.ringmq.simulation.workload;
 
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.internal.Failures;
 import io.ringmq.client.producer.Message;
@@ -11,6 +12,7 @@ import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.Scheduler;
 import io.ringmq.simulation.cluster.SimulatedCluster;
+import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.fault.ClockSampler;
 import io.ringmq.simulation.model.TimerModel;
 import io.ringmq.simulation.model.TimerModel.Kind;
@@ -25,6 +27,7 @@ public final class Timers implements Workload {
     private static final String TOPIC = "timers";
     private static final List<Long> LEVELS_MS = List.of(1_000L, 5_000L, 10_000L);
 
+    private final List<SimulatedRing> rings;
     private final Scheduler scheduler;
     private final Recovery recovery;
     private final TimerModel model;
@@ -35,6 +38,7 @@ public final class Timers implements Workload {
     public Timers(Simulation simulation, RandomGenerator random) {
         QueueTail.manageTopic(simulation, TOPIC, TopicOptions.none(), random);
         ClockSampler.start(simulation);
+        rings = simulation.cluster.rings;
         scheduler = simulation.cluster.scheduler;
         recovery = new Recovery(simulation, "sends of timed messages");
         recovery.repeat(() -> begin(random));
@@ -68,6 +72,9 @@ public final class Timers implements Workload {
         boolean recalls = random.nextInt(3) == 0;
         long recallAfterMs = random.nextBoolean() ? random.nextLong(delayMs) : delayMs - random.nextInt(30);
         Timed timed = model.begin(TOPIC, text, kind, scheduler.millis(), delayMs, idempotent);
+        if (rings.stream().anyMatch(ring -> ring.featureLevel() < FeatureLevel.LEVEL_4)) {
+            timed.sentBelowLevel4();
+        }
         recovery.watch(producer.sendAsync(message)).whenComplete((receipt, failure) -> {
             timed.sendEnded(failure == null, scheduler.millis());
             if (failure == null) {
