@@ -132,13 +132,23 @@ public final class FailureDetector {
         int afterMs = timeoutMs(minTimeoutMs);
         // Pauses that only make up for the fading would fill the log.
         if (afterMs > beforeMs + beforeMs / 4) {
-            LOG.info(
-                    "Group {}: {} was silent for {} ms; the election timeout rises to {} ms",
-                    group,
-                    node,
-                    pauseMs,
-                    afterMs);
+            String cause = hasPausedWithin(pauseMs) ? "this node stood still, and heard nothing" : node + " was silent";
+            LOG.info("Group {}: {} for {} ms; the election timeout rises to {} ms", group, cause, pauseMs, afterMs);
         }
+    }
+
+    /** Returns whether this process has caused most of a silence that has just ended. The tick may not have run since. */
+    private boolean hasPausedWithin(long silenceMs) {
+        long pausedMs = (started ? nowMs() - lastTickMs : 0) + ownPausesMs(silenceMs);
+        return 2 * pausedMs > silenceMs;
+    }
+
+    private long ownPausesMs(long withinMs) {
+        long sumMs = 0;
+        for (Pause pause : ownPauses) {
+            sumMs += runningMs - pause.runningMs() < withinMs ? pause.lengthMs() : 0;
+        }
+        return sumMs;
     }
 
     /** Records a request from the leader of a term. */
@@ -203,11 +213,7 @@ public final class FailureDetector {
     public synchronized int silenceLimitMs(int timeoutMs) {
         // After a pause, JRaft's timers may run before the tick does.
         tick();
-        long limitMs = timeoutMs;
-        for (Pause pause : ownPauses) {
-            limitMs += runningMs - pause.runningMs() < timeoutMs ? pause.lengthMs() : 0;
-        }
-        return (int) Math.min(Integer.MAX_VALUE, limitMs);
+        return (int) Math.min(Integer.MAX_VALUE, timeoutMs + ownPausesMs(timeoutMs));
     }
 
     /**
