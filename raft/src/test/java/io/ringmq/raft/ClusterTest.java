@@ -3,6 +3,8 @@ package io.ringmq.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +21,17 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
 class ClusterTest {
+
+    @Test
+    void aQueryThatArrivesWhileTheGroupClosesIsNoError() {
+        ParticipationMonitor gate;
+        try (LocalCluster cluster = new LocalCluster().startAll()) {
+            gate = (ParticipationMonitor) cluster.acceptedLeader().group.candidacy();
+            assertNotNull(gate.viewIfOpen());
+        }
+        assertThrows(RuntimeException.class, gate::view);
+        assertNull(gate.viewIfOpen());
+    }
 
     @Test
     void electsReplicatesAndCompletesProposalsInOrder() {

@@ -1,6 +1,7 @@
 package io.ringmq.raft.rpc;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Controls what a group on this node may take part in, and supplies what its peers learn about it. Thread-safe. */
 public interface ParticipationGate {
@@ -13,8 +14,9 @@ public interface ParticipationGate {
     /** Returns whether this node stands for election when the leader is unreachable or transfers leadership to it. */
     boolean stands();
 
-    /** Returns this node's view of the group. */
-    PeerView view();
+    /** Returns this node's view of the group, or null if the group has closed its files. */
+    @Nullable
+    PeerView viewIfOpen();
 
     /**
      * Serves a node that asks to rejoin the group.

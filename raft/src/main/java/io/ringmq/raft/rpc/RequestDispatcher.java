@@ -238,7 +238,7 @@ final class RequestDispatcher {
             rejoin(request, responder);
         } else if (message instanceof StringValue request) {
             ParticipationGate gate = gates.get(request.getValue());
-            PeerView view = gate == null ? null : gate.view();
+            PeerView view = gate == null ? null : gate.viewIfOpen();
             responder.sendResponse(
                     view == null
                             ? error(null, RaftError.ENOENT, "group " + request.getValue() + " is not open here")
