@@ -42,7 +42,9 @@ final class NodeMemory {
                     || plan.givenPendingBytes().isPresent()
                     || plan.heapBytes() >= MemoryPlan.smallestHeapBytes(plan.rings());
             LOG.atLevel(isSet ? Level.WARN : Level.INFO)
-                    .log("the node may run out of memory if clients reach all limits at once; {}", advice);
+                    .log(
+                            "the node may run out of memory if clients reach all limits at once, since it needs a reserve beyond them; {}",
+                            advice);
         });
     }
 

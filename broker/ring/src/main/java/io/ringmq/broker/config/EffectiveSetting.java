@@ -62,7 +62,9 @@ public record EffectiveSetting(
     }
 
     static EffectiveSetting of(SettingKey<?> key, Object value, String text, Source source) {
-        return new EffectiveSetting(key.name(), key.meaning(), key.defaultText(), canonical(value, text), source);
+        // Links lead somewhere only in the manual.
+        String meaning = key.meaning().replaceAll("\\[([^\\[\\]]+)]\\([^)]+\\)", "$1");
+        return new EffectiveSetting(key.name(), meaning, key.defaultText(), canonical(value, text), source);
     }
 
     private static String canonical(Object value, String text) {

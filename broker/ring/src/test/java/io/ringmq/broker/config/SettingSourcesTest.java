@@ -56,6 +56,14 @@ class SettingSourcesTest {
     }
 
     @Test
+    void toolsGetTheMeaningsWithoutLinks() {
+        for (SettingKey<?> key : Keys.ALL) {
+            String meaning = EffectiveSetting.of(key, "", "", Source.DEFAULT).meaning();
+            assertFalse(meaning.contains("]("), meaning);
+        }
+    }
+
+    @Test
     void anArgumentOverridesAVariableAndAVariableTheFile() throws IOException {
         writeFile("zone=a\nioThreads=1\nworkerThreads=1\nflushDiskType=ASYNC_FLUSH\nclusterName=old");
         environment.putAll(Map.of(
