@@ -110,7 +110,7 @@ final class OffsetCopyHandler {
             }
             if (fences.size() < MAX_FENCES) {
                 fences.addAll(ResetPlan.ofTopic(view, counted, destination, topic, targets)
-                        .fence());
+                        .fences());
             }
         }
         offsets.reset(call, fences, copies, outcome, response);

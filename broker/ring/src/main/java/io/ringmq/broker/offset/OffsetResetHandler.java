@@ -88,19 +88,19 @@ public final class OffsetResetHandler {
                     return body(request, resets);
                 });
         RemotingCall call = new RemotingCall(request, responder);
-        List<ProposedRecord> fence = List.of();
+        List<ProposedRecord> fences = List.of();
         if (header.force() || namesOffset(header)) {
             Map<Integer, Long> targets =
                     resets.stream().collect(Collectors.toMap(OffsetCommit::queueId, OffsetCommit::offset));
             ResetPlan plan = new ResetPlan(view, counts.get(), header.consumerGroup(), topic.name(), targets);
-            fence = plan.fence();
+            fences = plan.fences();
             resets.addAll(plan.retryOffsets());
         } else {
             resets.removeIf(reset -> isPastPoppedMessages(header, reset.queueId()));
         }
         offsets.reset(
                 call,
-                fence,
+                fences,
                 resets,
                 call.responding(response -> response),
                 () -> request.reply(ResponseCode.SUCCESS, null).withBody(body));

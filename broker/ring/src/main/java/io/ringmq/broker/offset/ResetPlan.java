@@ -12,6 +12,7 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -29,13 +30,16 @@ import org.jspecify.annotations.Nullable;
  * reset skips messages or moves to the end. Not thread-safe.
  */
 public final class ResetPlan {
+    /** The maximum number of fences of one reset. The retries of further queues are delivered. */
+    private static final int MAX_FENCES = 256;
+
     private final SharedState view;
     private final MessageCounts counts;
     private final String group;
     private final String topic;
     private final SortedMap<Integer, Move> moves = new TreeMap<>();
     private final List<OffsetCommit> retryOffsets = new ArrayList<>();
-    private final @Nullable RetryFence fence;
+    private final List<RetryFence> fences;
 
     /** The physical offset from which every message of the reset queues is redelivered. */
     private long firstRepeated = Long.MAX_VALUE;
@@ -62,10 +66,10 @@ public final class ResetPlan {
         List<String> retryTopics = Stream.of(TopicNames.retry(group), TopicNames.popRetry(group, topic))
                 .filter(name -> view.topic(name) != null)
                 .toList();
-        boolean fences = view.featureLevel() >= FeatureLevel.LEVEL_4 && !retryTopics.isEmpty() && !moves.isEmpty();
-        fence = fences && !TopicNames.isRetry(topic) ? makeFence() : null;
-        if (fence != null) {
-            discard(fence, retryTopics);
+        boolean fenced = view.featureLevel() >= FeatureLevel.LEVEL_4 && !retryTopics.isEmpty() && !moves.isEmpty();
+        fences = fenced && !TopicNames.isRetry(topic) ? makeFences() : List.of();
+        if (!fences.isEmpty()) {
+            discard(fences, retryTopics);
         }
     }
 
@@ -95,7 +99,7 @@ public final class ResetPlan {
                 dropped + counts.between(topic, queueId, deliveredTo, to));
     }
 
-    private RetryFence makeFence() {
+    private List<RetryFence> makeFences() {
         long afterEarlier = 0;
         for (Move move : moves.values()) {
             long first = view.queues().positionFrom(topic, move.queueId, move.to);
@@ -103,8 +107,9 @@ public final class ResetPlan {
             afterEarlier = Math.max(afterEarlier, afterLastBefore(move.queueId, move.to));
         }
         int queueId = moves.size() == view.readQueues(topic) ? RetryFence.ALL_QUEUES : moves.firstKey();
+        int[] usedQueues = view.usedQueues(topic);
         // Nothing is redelivered from a queue that is not readable.
-        for (int used : view.usedQueues(topic)) {
+        for (int used : usedQueues) {
             if (queueId == RetryFence.ALL_QUEUES && !moves.containsKey(used)) {
                 afterEarlier = Math.max(afterEarlier, afterLastBefore(used, view.maxOffset(topic, used)));
             }
@@ -112,7 +117,17 @@ public final class ResetPlan {
         firstRepeated = Math.max(firstRepeated, afterEarlier);
         boolean skips =
                 firstRepeated == Long.MAX_VALUE || moves.values().stream().anyMatch(move -> move.skipped > 0);
-        return new RetryFence(group, topic, queueId, skips ? 0 : firstRepeated);
+        if (skips
+                && queueId == RetryFence.ALL_QUEUES
+                && !Arrays.stream(usedQueues).allMatch(moves::containsKey)) {
+            // One fence for all queues would also discard the retries of those that are not readable.
+            return Arrays.stream(usedQueues)
+                    .filter(moves::containsKey)
+                    .limit(MAX_FENCES)
+                    .mapToObj(used -> new RetryFence(group, topic, used, 0))
+                    .toList();
+        }
+        return List.of(new RetryFence(group, topic, queueId, skips ? 0 : firstRepeated));
     }
 
     /** Returns a physical offset greater than that of every message before a queue offset. */
@@ -120,28 +135,26 @@ public final class ResetPlan {
         return view.queues().positionBefore(topic, queueId, offset) + 1;
     }
 
-    private void discard(RetryFence by, List<String> retryTopics) {
+    private void discard(List<RetryFence> by, List<String> retryTopics) {
         for (String retryTopic : retryTopics) {
             for (int queueId : view.usedQueues(retryTopic)) {
                 discard(by, new TopicQueue(retryTopic, queueId));
             }
         }
-        counts.delayedRetries(group)
-                .filter(retry -> counts.covers(List.of(by), retry))
-                .forEach(this::countSkipped);
+        counts.delayedRetries(group).filter(retry -> counts.covers(by, retry)).forEach(this::countSkipped);
     }
 
     /**
      * Moves the group past the discarded retries at the head of a queue. The fence alone discards them; this only
      * avoids reading them.
      */
-    private void discard(RetryFence by, TopicQueue queue) {
+    private void discard(List<RetryFence> by, TopicQueue queue) {
         Lag lag = view.lag(group, queue.topic(), queue.queueId());
         long waiting = counts.lag(group, queue.topic(), lag);
         RetryScan scan = new RetryScan(by, lag.next());
         boolean complete = counts.scanRetries(group, queue, scan);
         long end = scan.end;
-        if (!complete && !scan.kept && discardsAll(by, queue.topic())) {
+        if (!complete && !scan.kept && by.stream().anyMatch(fence -> discardsAll(fence, queue.topic()))) {
             addSkipped(moves.firstKey(), firstRepeated == Long.MAX_VALUE ? waiting - scan.discarded : 0);
             end = lag.maxOffset();
         }
@@ -175,8 +188,8 @@ public final class ResetPlan {
         private long discarded;
         private boolean kept;
 
-        RetryScan(RetryFence by, long fromOffset) {
-            this.by = List.of(by);
+        RetryScan(List<RetryFence> by, long fromOffset) {
+            this.by = by;
             end = fromOffset;
         }
 
@@ -214,11 +227,11 @@ public final class ResetPlan {
     }
 
     /**
-     * Returns the record of the fence, if there is one. It must precede the offsets, or it would also discard retries
+     * Returns the records of the fences. They must precede the offsets, or they would also discard retries
      * of redelivered messages.
      */
-    List<ProposedRecord> fence() {
-        return fence == null ? List.of() : List.of(fence.toRecord());
+    List<ProposedRecord> fences() {
+        return fences.stream().map(RetryFence::toRecord).toList();
     }
 
     /** Returns the new offsets in the retry topics. */

@@ -153,6 +153,20 @@ class GroupResetsTest {
         assertEquals(List.of("a", "b", "c", "x"), group.texts("t"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void resetThatSkipsKeepsRetriesOfAQueueNoLongerRead(int readQueues) {
+        ring.createTopic("t", 3);
+        group.send("t", readQueues - 1, "d");
+        group.send("t", 2, "x");
+        group.consumeAllBut("t", false, "b", "d", "x");
+        letInvisibleTimeEnd();
+        ring.createTopic("t", readQueues);
+        assertEquals(List.of(0L, 2L), group.preview("t", LAST));
+        group.reset("t", LAST);
+        assertEquals(List.of("x"), group.texts("t"));
+    }
+
     private void expire() {
         ring.handle(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
                         .withBody("groupExpirySec=80".getBytes(StandardCharsets.UTF_8)))
