@@ -258,6 +258,24 @@ class ReceiveHandlerTest {
     }
 
     @Test
+    void noMessageOvertakesADeadLetterThatIsRefused() {
+        ring.raiseLevel();
+        orderWithoutRetries();
+        receive(Carrier.NONE);
+        ring.send("t", "b", "");
+        ring.timer.advance(1_001);
+        ring.closedBecause = "the disk is full";
+        assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
+        ring.closedBecause = null;
+
+        ring.timer.advance(10_001);
+        receive(Carrier.NONE);
+
+        assertEquals(List.of("OK", "b"), receive(Carrier.NONE));
+        assertEquals(1, ring.view().maxOffset("%DLQ%cg", 0));
+    }
+
+    @Test
     void aDeadLetterThatIsRefusedIsTriedAgainAfterAPause() {
         ring.raiseLevel();
         orderWithoutRetries();

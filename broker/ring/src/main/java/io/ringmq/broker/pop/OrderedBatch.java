@@ -88,6 +88,14 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
         return message.deliveries + (belongsTo(nextAttemptId) ? 0 : 1);
     }
 
+    /** Returns how many messages from an offset on have no retry left for the next attempt. These come first. */
+    int countExhausted(long fromOffset, String nextAttemptId, int maxRetries) {
+        return (int) messages.stream()
+                .filter(message -> message.offset >= fromOffset
+                        && deliveriesUntil(nextAttemptId, message.offset) > Math.max(0, maxRetries))
+                .count();
+    }
+
     boolean belongsTo(String otherAttemptId) {
         return !attemptId.isEmpty() && attemptId.equals(otherAttemptId);
     }

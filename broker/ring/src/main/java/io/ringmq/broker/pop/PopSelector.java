@@ -197,6 +197,23 @@ final class PopSelector {
     }
 
     /**
+     * Limits the number of messages that a pop takes from a queue. The gRPC adapter makes dead letters of ordered
+     * messages that have no retry left. That can fail, so later messages must not be in the same batch.
+     */
+    int limit(GroupQueue queue, PopRequest pop, int maxMessages) {
+        OrderedBatch ordered = pop.inOrder() && pop.followsGroup() ? pops.orderedBatch(queue) : null;
+        if (ordered == null) {
+            return maxMessages;
+        }
+        GroupConfig group = view.group(pop.group());
+        int exhausted = ordered.countExhausted(
+                view.firstReadable(queue.topic(), queue.queueId(), ordered.firstInFlight()),
+                pop.attempt(),
+                group == null ? GroupConfig.DEFAULT_MAX_RETRIES : group.maxRetries());
+        return exhausted == 0 ? maxMessages : Math.min(maxMessages, exhausted);
+    }
+
+    /**
      * Selects messages of one queue.
      *
      * @param maxMessages the maximum number of messages

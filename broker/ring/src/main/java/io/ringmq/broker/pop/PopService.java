@@ -304,7 +304,8 @@ final class PopService {
             if (selector.isBlocked(queue, pop.request().attempt())) {
                 return null;
             }
-            PopSelection selection = selector.select(queue, pop.filter(), remainingMessages, remainingBytes);
+            int maxMessages = selector.limit(queue, pop.request(), remainingMessages);
+            PopSelection selection = selector.select(queue, pop.filter(), maxMessages, remainingBytes);
             if (selection.advances()) {
                 budgets.requireQueueCapacity(Budget.payer(pop.call()), queue);
                 kept = true;
