@@ -165,7 +165,9 @@ public final class PullFeature implements Feature.ArrivalListener {
      */
     private boolean mayBeAhead(Command request, PullRequest pull) {
         long seenEpoch = EpochFields.seenEpoch(request);
-        return seenEpoch == EpochFields.NONE || (seenEpoch == 0 && view.featureLevel() < FeatureLevel.LEVEL_4)
+        boolean lacksEpoch =
+                seenEpoch == EpochFields.NONE || (seenEpoch == 0 && view.featureLevel() < FeatureLevel.LEVEL_4);
+        return lacksEpoch
                 ? !proposals.isLeader()
                         && pull.offset() < view.committedOffset(pull.group(), pull.topic(), pull.queueId())
                 : seenEpoch > view.progressEpoch(pull.group(), pull.topic());
