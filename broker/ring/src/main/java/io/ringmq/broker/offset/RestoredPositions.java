@@ -4,6 +4,7 @@ import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.TopicNames;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * has served. This needs no offset in the backup and nothing from the client.
  *
  * <p>The restore has also lost recent retries, so it resets every committed offset. Where a group has progress but no
- * offset to reset, as after it has expired, that progress takes the place of the restored end.
+ * offset to reset, as after it has expired, that progress takes the place of the restored end. For a group with
+ * a retry topic but no progress, the start of the queue does.
  *
  * <p>A consumer that chooses its own position looks the same, so the check ends {@value #CHECK_MS} ms after the restore.
  * If the leader changes or evicts what it has served, consumers go back once more.
@@ -106,7 +108,10 @@ public final class RestoredPositions {
             return key.restoredEnd;
         }
         long next = state.nextOffset(key.group, topic, key.queue.queueId);
-        return next < 0 ? key.restoredEnd : next;
+        if (next >= 0) {
+            return next;
+        }
+        return state.find(TopicNames.retry(key.group)) == null ? key.restoredEnd : 0;
     }
 
     private synchronized long served(Key key) {

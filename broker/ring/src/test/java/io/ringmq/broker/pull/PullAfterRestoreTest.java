@@ -91,6 +91,20 @@ class PullAfterRestoreTest {
         assertEquals(2, ring.view().committedOffset("cg", "in", 0));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"awaited", "one-way", "relayed", "pull"})
+    void groupWithoutAnOffsetGoesBackIfItMayHaveLostRetries(String kind) {
+        ring.createTopic("%RETRY%cg", 1);
+        restore();
+
+        commit(kind, 2);
+        assertMoved(0, pull(2));
+
+        pull(0).response(ResponseCode.SUCCESS);
+        commit(kind, 2);
+        assertEquals(2, ring.view().committedOffset("cg", "in", 0));
+    }
+
     @Test
     void groupWithAnOffsetOnlyInAnotherQueueGoesBackToTheFirstMessage() {
         ring.createTopic("in", 2);
