@@ -145,6 +145,7 @@ final class RingFeatures {
         Peers toLeader = new InFlightLeaderCalls(leader, runtime.peers(), runtime.uptimeMs(), runtime.timer());
         forwarder =
                 new LeaderForwarder(leader, toLeader, runtime.monotonicClock(), runtime.timer(), proposals::notLeading);
+        membership = new GroupMembers(view, proposals.budgets(), runtime.monotonicClock(), runtime.timer());
         topics = makeTopics(admin == null ? null : admin.control());
         parts.rows()
                 .resizeCaches(budgets().heapBytes(Share.KEY_CACHE), budgets().heapBytes(Share.CHANGE_CACHE));
@@ -152,7 +153,6 @@ final class RingFeatures {
         stored = new StoredMessages(group.log(), view, group::tryRepair, parts.timers()::waitsAt);
         records = new MessageRecords(
                 identity.address(), new StoreClock(runtime.clock(), proposals.clock()), settings.delayLevels(), view);
-        membership = new GroupMembers(view, proposals.budgets(), runtime.monotonicClock(), runtime.timer());
         commits = makeCommits(toLeader);
         traffic = TrafficStats.startingNow(
                 runtime.clock(),
@@ -222,7 +222,10 @@ final class RingFeatures {
         CatalogAudit audit = new CatalogAudit(identity.ringName(), control == null ? null : control.audit());
         view.watch(audit);
         CatalogBudgets costs = new CatalogBudgets(budgets(), view.sizes());
-        return new TopicResolver(view, new CreationPolicy(identity, view, settings.autoCreation(), costs, audit));
+        return new TopicResolver(
+                view,
+                new CreationPolicy(
+                        identity, view, settings.autoCreation(), costs, audit, membership.consumers()::subscribing));
     }
 
     private ReplyFeature makeReplies() {

@@ -255,6 +255,10 @@ final class CommittedOffsets implements OffsetView {
                 .toList();
     }
 
+    boolean mayHaveBeenDeleted(String topic) {
+        return epochs.mayHaveBeenDeleted(topic);
+    }
+
     Set<String> groups() {
         return Collections.unmodifiableSet(byGroup.keySet());
     }

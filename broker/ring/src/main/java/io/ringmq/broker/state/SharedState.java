@@ -330,6 +330,11 @@ public final class SharedState implements RingView {
         return offsets.formerConsumers(topic);
     }
 
+    /** Returns whether a topic of this name may have been deleted since the ring reached feature level 4. */
+    public boolean mayHaveBeenDeleted(String topic) {
+        return offsets.mayHaveBeenDeleted(topic);
+    }
+
     @Override
     public long topicVersion() {
         return catalog.topicVersion();

@@ -9,7 +9,7 @@ import io.ringmq.broker.state.CatalogSizes;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
-import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.GroupNames;
@@ -20,6 +20,7 @@ import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +35,11 @@ public final class CreationPolicy {
      */
     private static final String REGION_TRACE_PREFIX = TopicNames.SYSTEM_PREFIX + "TRACE_DATA_";
 
-    private final RingView view;
+    private final SharedState view;
     private final AutoCreation configured;
     private final CatalogBudgets catalogBudgets;
     private final CatalogAudit audit;
+    private final Function<String, Set<String>> subscribers;
     private final Set<String> ringSystemTopics;
 
     /** The reason for a creation. */
@@ -54,17 +56,20 @@ public final class CreationPolicy {
      * Creates the policy.
      *
      * @param configured the settings from the node's configuration file
+     * @param subscribers returns the connected groups that subscribe to a topic
      */
     public CreationPolicy(
             RingIdentity identity,
-            RingView view,
+            SharedState view,
             AutoCreation configured,
             CatalogBudgets catalogBudgets,
-            CatalogAudit audit) {
+            CatalogAudit audit,
+            Function<String, Set<String>> subscribers) {
         this.view = view;
         this.configured = configured;
         this.catalogBudgets = catalogBudgets;
         this.audit = audit;
+        this.subscribers = subscribers;
         ringSystemTopics = SystemTopics.topics(identity.clusterName(), identity.ringName(), 1).stream()
                 .map(TopicConfig::name)
                 .collect(Collectors.toUnmodifiableSet());
@@ -115,8 +120,8 @@ public final class CreationPolicy {
         List<ProposedRecord> records = new ArrayList<>();
         records.add(
                 (fromReserve ? cost.fromReserve() : cost).attachTo(Records.putTopic(config, cause != Cause.OPERATOR)));
-        records.addAll(
-                TopicRecords.resets(view, config, (former, first) -> catalogBudgets.ofOffsets(user, former, first)));
+        records.addAll(TopicRecords.resets(
+                view, config, subscribers, (former, first) -> catalogBudgets.ofOffsets(user, former, first)));
         if (cause == Cause.FIRST_USE && caller != null) {
             audit.expect(CatalogAudit.topic(name), caller);
         }

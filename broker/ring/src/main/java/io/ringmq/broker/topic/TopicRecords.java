@@ -9,6 +9,7 @@ import io.ringmq.broker.state.OffsetCondition;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RetryFence;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.GroupNames;
@@ -22,6 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,13 +41,17 @@ final class TopicRecords {
      * to the first message of each queue. Otherwise, consumers that are still running would keep their old offsets and
      * skip that many new messages. As with any reset, their commits are ignored until they have seen it.
      *
+     * @param subscribers returns the connected groups that subscribe to a topic
      * @param costs computes the cost of a group's offsets
      */
     static List<ProposedRecord> resets(
-            CatalogView catalog, TopicConfig config, BiFunction<String, List<OffsetCommit>, ByteCost> costs) {
+            SharedState catalog,
+            TopicConfig config,
+            Function<String, Set<String>> subscribers,
+            BiFunction<String, List<OffsetCommit>, ByteCost> costs) {
         List<ProposedRecord> records = new ArrayList<>();
         if (catalog.topic(config.name()) == null && config.queues() > 0) {
-            List<String> consumers = catalog.formerConsumers(config.name());
+            List<String> consumers = formerConsumers(catalog, config.name(), subscribers);
             int maxGroups = MAX_RESETS / config.queues();
             if (consumers.size() > maxGroups) {
                 LOG.warn(
@@ -58,6 +64,17 @@ final class TopicRecords {
             consumers.stream().limit(maxGroups).forEach(group -> records.addAll(resetToStart(group, config, costs)));
         }
         return records;
+    }
+
+    /** Includes the subscribers, because the state forgets a deleted group even if its consumers keep running. */
+    private static List<String> formerConsumers(
+            SharedState state, String topic, Function<String, Set<String>> subscribers) {
+        Set<String> running = state.mayHaveBeenDeleted(topic) ? subscribers.apply(topic) : Set.of();
+        return Stream.concat(
+                        state.formerConsumers(topic).stream(),
+                        running.stream().filter(group -> GroupNames.reasonProgressReadOnly(group) == null))
+                .distinct()
+                .toList();
     }
 
     /**

@@ -227,6 +227,24 @@ class RecreatedTopicTest {
     }
 
     @Test
+    void consumerWhoseGroupWasDeletedAfterTheTopicIsRecognizedByItsSubscription() {
+        heartbeat("t");
+        delete("t");
+        GroupRules.delete("cg", false).forEach(request -> ring.handle(request).response(ResponseCode.SUCCESS));
+        ring.createTopic("t", 1);
+        heartbeat("t");
+        send("t", OLD_MESSAGES + 3);
+        assertNothingIsSkipped("t", OLD_MESSAGES + 3);
+    }
+
+    @Test
+    void firstTopicOfItsNameResetsNoSubscriber() {
+        heartbeat("u");
+        ring.createTopic("u", 1);
+        assertEquals(-1, ring.view().pendingReset("cg", "u", 0));
+    }
+
+    @Test
     void unknownConsumerBeyondTheEndIsMovedToTheFirstMessage() {
         ring.createTopic("short", 1);
         send("short", 3);
