@@ -134,7 +134,7 @@ public final class SimulatedNetwork {
         return () -> losses.remove(loss);
     }
 
-    boolean reaches(String from, String to) {
+    public boolean reaches(String from, String to) {
         return partitions.isEmpty()
                 || from.equals(to)
                 || partitions.stream().noneMatch(partition -> partition.separates(from, to));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClockSampler {
     private static final long EVERY_MS = 50;
 
-    /** How long a restarted replica must follow a leader before it may no longer use its wall clock as leader. */
+    /** How long a restarted or cut-off replica must follow a leader before it may no longer use its wall clock as leader. */
     private static final long SETTLING_MS = 10_000;
 
     /** A replica's process, and the time since which it has known a leader. */
@@ -28,6 +28,9 @@ public final class ClockSampler {
     private final ClockModel model;
     private final Map<Replica, Contact> contacts = new HashMap<>();
     private final Map<SimulatedRing, Leader> leaders = new HashMap<>();
+
+    /** The last time at which a partition separated each replica from its leader. */
+    private final Map<Replica, Long> cutOffMs = new HashMap<>();
 
     private ClockSampler(Simulation simulation) {
         cluster = simulation.cluster;
@@ -70,14 +73,27 @@ public final class ClockSampler {
             // What is due waits for space, as it would for a leader.
             model.leaderChanged(ring.name, nowMs);
         }
+        for (Replica replica : ring.replicas) {
+            if (elected != null && !cluster.network.reaches(elected.node.name, replica.node.name)) {
+                cutOffMs.put(replica, nowMs);
+            }
+        }
         Leader leader = new Leader(process, process.group().term());
         if (!leader.equals(leaders.put(ring, leader))) {
             model.leaderChanged(ring.name, nowMs);
             Contact contact = contacts.get(elected);
-            if (contact == null || !contact.process.equals(process) || !contact.settled) {
+            if (contact == null
+                    || !contact.process.equals(process)
+                    || !contact.settled
+                    || (elected != null && hasReturnedWithFastClock(elected, nowMs))) {
                 model.electedAfterRestart(nowMs);
             }
         }
+    }
+
+    private boolean hasReturnedWithFastClock(Replica replica, long nowMs) {
+        Long lastMs = cutOffMs.get(replica);
+        return lastMs != null && nowMs - lastMs < SETTLING_MS && replica.node.clockErrorMs() > 0;
     }
 
     private static @Nullable Contact contact(Replica replica, @Nullable Contact before, long nowMs) {

@@ -33,7 +33,7 @@ public final class ClockModel {
         }
     }
 
-    /** Records that a replica has become a leader soon after its start. */
+    /** Records that a replica has become a leader soon after its start, or with a fast clock soon after a partition. */
     public void electedAfterRestart(long nowMs) {
         electionsAfterRestart.add(nowMs);
         guesses += changes.size() > 1 ? 1 : 0;
