@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
     private final LogApplier applier;
     private final Runnable needsCopy;
     private final SimulatedMembership membership;
-    private final GroupStats stats = GroupStats.startingNow(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), () -> 0, 1);
+    private final GroupStats stats;
     private final Set<String> withheld = new TreeSet<>();
     private final List<Proposal> batch = new ArrayList<>();
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
@@ -77,6 +78,10 @@ public final class SimulatedRaftGroup implements RaftGroup {
         this.needsCopy = needsCopy;
         this.membership = new SimulatedMembership(raft, this, applier);
         this.rejoining = new SimulatedRejoining(raft, this, self);
+        this.stats = GroupStats.startingNow(
+                Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),
+                () -> TimeUnit.MILLISECONDS.toNanos(ticks * SimulatedRaft.TICK_MS),
+                SimulatedRaft.TIMEOUT_TICKS * SimulatedRaft.TICK_MS);
         this.snapshots = new NoSnapshots(raft.name);
         this.term = log.term(log.lastIndex());
         this.appliedIndex = applier.appliedIndex();
@@ -132,6 +137,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
             return;
         }
         silentTicks = 0;
+        stats.leaders().recordContact(senderTerm, committedIndex);
         if (senderTerm > term || leader == null) {
             stepDown();
             term = senderTerm;

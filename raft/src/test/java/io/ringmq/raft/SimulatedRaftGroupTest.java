@@ -91,6 +91,23 @@ class SimulatedRaftGroupTest extends RaftGroupContract {
     }
 
     @Test
+    void aFollowerExpectsALeaderUntilItIsCutOff() {
+        SimulatedRaft raft = three(1);
+        raft.tick();
+        RaftGroup follower = groups.values().stream()
+                .filter(group -> !group.isLeader())
+                .findAny()
+                .orElseThrow();
+        assertTrue(follower.stats().leaders().expectsLeader());
+
+        cutOff.add(follower.self());
+        for (int i = 0; i < 3 * SimulatedRaft.TIMEOUT_TICKS; i++) {
+            raft.tick();
+        }
+        assertFalse(follower.stats().leaders().expectsLeader());
+    }
+
+    @Test
     void aLeaderThatIsCutOffConfirmsNothingAndItsProposalIsAppliedEverywhereOrNowhere() {
         Set<List<String>> histories = new HashSet<>();
         boolean twoClaimedToLead = false;
