@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -37,7 +37,7 @@ public final class ResetPlan {
     private final MessageCounts counts;
     private final String group;
     private final String topic;
-    private final SortedMap<Integer, Move> moves = new TreeMap<>();
+    private final NavigableMap<Integer, Move> moves = new TreeMap<>();
     private final List<OffsetCommit> retryOffsets = new ArrayList<>();
     private final List<RetryFence> fences;
 
