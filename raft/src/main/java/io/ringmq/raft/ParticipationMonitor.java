@@ -154,20 +154,9 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
         return state.mayLead(schedule.nowMs()) && eligibility.mayStand();
     }
 
-    @Override
-    public @Nullable PeerView viewIfOpen() {
-        try {
-            return view();
-        } catch (RuntimeException e) {
-            if (stopped) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
     // Except on a leader, this method does not take JRaft's lock, which is held while votes are written.
-    PeerView view() {
+    @Override
+    public PeerView view() {
         ReplicaOrigin origin = origin();
         LongSupplier term = replica.files.meta()::term;
         // Read the term first, so that a leader is never reported for a term in which it does not lead.

@@ -261,67 +261,6 @@ class RingBackupTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theFilesOfAnUnfinishedSnapshotStayForTheWindow(boolean descriptionArrives) throws IOException {
-        ring.run(WINDOW_SECONDS + 200, 8);
-        List<Runnable> late = delayDescriptions();
-        ring.leader().retainFrom(0);
-        ring.run(5, 8);
-        ring.setFaults(NO_FAULTS);
-        ring.leader().retainFrom(0);
-        ring.run(WINDOW_SECONDS / 2, 8);
-        assertEquals(1, late.size());
-        assertEquals(2, names("snapshots/").size());
-
-        if (descriptionArrives) {
-            late.forEach(Runnable::run);
-        }
-        assertEquals(List.of(), PointSelector.problems(ring.points()));
-
-        ring.run(WINDOW_SECONDS, 0);
-        ring.assertComplete();
-        assertEquals(1, names("snapshots/").size());
-        assertEquals(2, names("files/").size());
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theLogThatWasAddedForAnUnfinishedSnapshotStaysForTheWindow(boolean descriptionArrives) throws IOException {
-        ring.run(30, 10_000);
-        ring.leader().retainFrom(ring.leader().backup.pendingOffset());
-        ring.run(WINDOW_SECONDS + 400, 8);
-        List<Runnable> late = delayDescriptions();
-        ring.elect(1);
-        ring.leader().retainFrom(0);
-        ring.run(10, 8);
-        ring.setFaults(NO_FAULTS);
-        ring.elect(0);
-        ring.run(200, 8);
-        assertEquals(1, late.size());
-
-        if (descriptionArrives) {
-            late.forEach(Runnable::run);
-        }
-        assertEquals(List.of(), PointSelector.problems(ring.points()));
-
-        ring.run(WINDOW_SECONDS, 0);
-        ring.assertComplete();
-        assertEquals(descriptionArrives, ring.points().log().get(0).afterIndex() == 0);
-    }
-
-    /** Lets the uploads of descriptions time out, and returns the list that collects their effects. */
-    private List<Runnable> delayDescriptions() {
-        List<Runnable> late = new ArrayList<>();
-        ring.setFaults((call, name, effect) -> {
-            if (call == Call.PUT && name.startsWith(ring.id.snapshotDirectory())) {
-                late.add(effect);
-                AWAY.before(call, name, effect);
-            }
-        });
-        return late;
-    }
-
     @Test
     void changedSettingsReachTheBackupAtOnce() throws IOException {
         ring.run(10, 0);

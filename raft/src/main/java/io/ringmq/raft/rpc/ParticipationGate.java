@@ -1,5 +1,7 @@
 package io.ringmq.raft.rpc;
 
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +16,20 @@ public interface ParticipationGate {
     /** Returns whether this node stands for election when the leader is unreachable or transfers leadership to it. */
     boolean stands();
 
-    /** Returns this node's view of the group, or null if the group has closed its files. */
-    @Nullable
-    PeerView viewIfOpen();
+    /** Returns this node's view of the group. */
+    PeerView view();
+
+    /** Returns the view, or null if the group has closed its files, as it may while a peer's query is waiting. */
+    default @Nullable PeerView viewIfOpen() {
+        try {
+            return view();
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof ClosedChannelException) {
+                return null;
+            }
+            throw e;
+        }
+    }
 
     /**
      * Serves a node that asks to rejoin the group.
