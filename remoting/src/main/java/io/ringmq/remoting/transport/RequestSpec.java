@@ -47,7 +47,7 @@ public record RequestSpec(
 
     /** A property that a request code has or lacks. */
     public enum Trait {
-        /** The request may be sent to the next leader even if the last one executed it. */
+        /** The request may be sent again, even if a leader has executed it or executes the first copy later. */
         IDEMPOTENT,
         /** A follower forwards the request only if the ring is behind one address. */
         ONE_ADDRESS,

@@ -119,7 +119,8 @@ final class RequestSpecs {
     private void offsets() {
         ring(QUERY_CONSUMER_OFFSET, EVENT_LOOP, LEADER, 3_000, IDEMPOTENT, NO_BODY, QUICK, REBALANCE)
                 .traffic(group(SUB, GET), topic(SUB, GET));
-        ring(UPDATE_CONSUMER_OFFSET, EVENT_LOOP, LEADER, 3_000, IDEMPOTENT, NO_BODY, QUICK)
+        // A commit is not idempotent: a copy that arrives late undoes the next commit.
+        ring(UPDATE_CONSUMER_OFFSET, EVENT_LOOP, LEADER, 3_000, NO_BODY, QUICK)
                 .traffic(group(SUB, UPDATE), topic(SUB, UPDATE));
         // Behind one address the leader reports the bounds of a queue, because a read barrier fails during an election.
         ring(SEARCH_OFFSET_BY_TIMESTAMP, EVENT_LOOP, OPTIONAL, 3_000, ONE_ADDRESS, IDEMPOTENT, NO_BODY)

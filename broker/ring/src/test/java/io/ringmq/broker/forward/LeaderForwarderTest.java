@@ -142,6 +142,18 @@ class LeaderForwarderTest {
         assertEquals(0, timer.pending());
     }
 
+    /** The first copy may still arrive, and would move the offset back after a retry had been acknowledged. */
+    @Test
+    void aCommitWithAnUnknownOutcomeIsNotRetriedBehindOneAddress() {
+        oneAddress = true;
+        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal)
+                .forwardNow(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, Map.of()), reply);
+        passed.get(0).response().completeExceptionally(new ConnectionClosedException("gone"));
+        timer.advance(LeaderForwarder.RETRY_MS);
+        assertEquals(1, passed.size());
+        reply.response(ResponseCode.SYSTEM_ERROR);
+    }
+
     @Test
     void aRequestThatWasNeverTransmittedIsRefused() {
         handler.handle(REQUEST, reply);
