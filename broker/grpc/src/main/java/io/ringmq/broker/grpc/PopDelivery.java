@@ -8,6 +8,7 @@ import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.pop.ChangeInvisibleTimeOperation;
 import io.ringmq.broker.pop.PopFeature;
+import io.ringmq.broker.pop.PopLimits;
 import io.ringmq.broker.pop.PopReceipt;
 import io.ringmq.broker.pop.PopRequest;
 import io.ringmq.broker.pop.PopResult;
@@ -18,6 +19,8 @@ import io.ringmq.remoting.transport.ThrottledLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,13 +35,11 @@ import java.util.function.Predicate;
  *  has a body that cannot be decompressed       moved to the dead-letter topic
  *  is larger than its client can receive        moved to the dead-letter topic
  *  does not fit into the response               released
+ *  follows a refused dead letter in order       released
  *  was popped for a call that has ended         released, unless an earlier response may have delivered it
  * </pre>
  */
 final class PopDelivery {
-    /** The delay before retrying a message that the dead-letter topic did not accept. */
-    private static final long PAUSE_MS = 10_000;
-
     private final RingCall call;
     private final PopRequest pop;
     private final PopFeature pops;
@@ -46,6 +47,9 @@ final class PopDelivery {
     private final ThrottledLog warnings;
     private final List<Popped> messages = new ArrayList<>();
     private final ResponseBatch responseBatch;
+
+    /** The messages that are not known to have become dead letters, although they should. */
+    private final Set<PopReceipt> refused = ConcurrentHashMap.newKeySet();
 
     /** True if the consumer may already have received the messages. */
     private final boolean isRepeated;
@@ -95,8 +99,35 @@ final class PopDelivery {
                     .map(this::addOrSettle)
                     .flatMap(Optional::stream)
                     .toList();
-            Join.all(settlements, outcome.after(settled -> responseBatch.complete(outcome)));
+            Join.all(settlements, outcome.after(settled -> withholdAndComplete(messages.size(), outcome)));
         });
+    }
+
+    /**
+     * Pauses the refused dead letters before an index, and releases the messages that would overtake them. It goes
+     * backwards, one message at a time, so that a replay of what remains has no gap.
+     */
+    private void withholdAndComplete(int end, Outcome<List<Message>> outcome) {
+        for (int i = end - 1; i >= 0 && !refused.isEmpty(); i--) {
+            int index = i;
+            Popped delivery = messages.get(i);
+            boolean pauses = refused.contains(delivery.receipt);
+            if (pauses || (followsRefused(delivery.receipt) && responseBatch.remove(delivery.message))) {
+                release(
+                        delivery,
+                        pauses ? PopLimits.DEAD_LETTER_PAUSE_MS : 0,
+                        outcome.after(released -> withholdAndComplete(index, outcome)));
+                return;
+            }
+        }
+        responseBatch.complete(outcome);
+    }
+
+    private boolean followsRefused(PopReceipt receipt) {
+        return pop.inOrder()
+                && refused.stream()
+                        .anyMatch(other ->
+                                other.deliveryId().equals(receipt.deliveryId()) && other.offset() < receipt.offset());
     }
 
     private Optional<Consumer<Outcome<Done>>> addOrSettle(Popped delivery) {
@@ -147,7 +178,8 @@ final class PopDelivery {
                 SettlementRpcs.doneIfNotInFlight(Outcome.of(settled::done, reason -> {
                     warnings.warn("a message of topic " + pop.topic() + " cannot become a dead letter of group "
                             + pop.group() + " now: " + reason);
-                    release(delivery, PAUSE_MS, settled);
+                    refused.add(delivery.receipt);
+                    settled.done(Done.DONE);
                 })));
     }
 }

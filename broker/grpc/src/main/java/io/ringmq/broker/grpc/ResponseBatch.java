@@ -95,6 +95,11 @@ final class ResponseBatch {
         return AddResult.ADDED;
     }
 
+    /** Takes a message out of the response, and returns whether it was in it. Its bytes still count. */
+    boolean remove(WireMessage message) {
+        return entries.removeIf(entry -> entry.message.equals(message));
+    }
+
     boolean isEmpty() {
         return entries.isEmpty();
     }

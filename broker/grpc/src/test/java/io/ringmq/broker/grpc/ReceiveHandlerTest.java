@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +27,12 @@ import io.ringmq.raft.Polling;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.raft.stats.OldDataPacer;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.message.Priorities;
+import io.ringmq.remoting.message.SysFlags;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.Origin;
 import io.ringmq.remoting.transport.Workers;
@@ -37,12 +43,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests receives on an in-memory ring, which has the first feature level until a test raises it. */
 class ReceiveHandlerTest {
-    private static final ProposedRecord ORDERED = Records.putGroup(
-            new GroupConfig("cg", true, true, true, true, 1, 0, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
-            false);
+    private static final ProposedRecord ORDERED = ordered(0);
 
     private final TestRing ring = TestRing.upgraded(null);
     private final Workers workers = new Workers("test", 1, 16);
@@ -63,6 +69,13 @@ class ReceiveHandlerTest {
     @AfterEach
     void close() {
         workers.close();
+    }
+
+    private static ProposedRecord ordered(int maxRetries) {
+        return Records.putGroup(
+                new GroupConfig(
+                        "cg", true, true, true, true, 1, maxRetries, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                false);
     }
 
     private void orderWithoutRetries() {
@@ -273,6 +286,54 @@ class ReceiveHandlerTest {
 
         assertEquals(List.of("OK", "b"), receive(Carrier.NONE));
         assertEquals(1, ring.view().maxOffset("%DLQ%cg", 0));
+    }
+
+    private void send(int queueId, int sysFlag, String body) {
+        SendMessageHeader header =
+                new SendMessageHeader("pg", "t", "TBW102", 4, queueId, sysFlag, 1, 0, "", 0, false, null, false);
+        ring.handle(Command.request(RequestCode.SEND_MESSAGE_V2, header).withBody(body.getBytes(UTF_8)))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 1", "true, 0, 1", "false, 2, 5", "true, 16, 2"})
+    void messagesWaitBehindAnUnreadableOneAndKeepTheirAttempts(boolean push, int maxRetries, int refusals) {
+        ring.raiseLevel();
+        ring.propose(ordered(maxRetries), Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 0, 1))));
+        send(0, SysFlags.COMPRESSED, "not compressed");
+        send(0, 0, "b");
+        send(0, 0, "c");
+        request.setAutoRenew(push);
+        ring.closedBecause = "the disk is full";
+        for (int i = 0; i < refusals; i++) {
+            assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
+            ring.timer.advance(10_100);
+        }
+        ring.closedBecause = null;
+
+        Function<Message, String> withAttempt = message ->
+                message.getBody().toStringUtf8() + message.getSystemProperties().getDeliveryAttempt();
+        List<String> first = receive(Carrier.NONE, withAttempt);
+        assertEquals(List.of("OK", "b1", "c1"), first.size() > 1 ? first : receive(Carrier.NONE, withAttempt));
+        assertEquals(1, ring.view().maxOffset("%DLQ%cg", 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, OK a other", "false, OK a b other"})
+    void aRefusedDeadLetterHoldsBackOnlyTheRestOfItsOrderedQueue(boolean inOrder, String expected) {
+        ring.raiseLevel();
+        ring.createTopic("t", 2);
+        if (inOrder) {
+            orderWithoutRetries();
+        }
+        send(0, SysFlags.COMPRESSED, "not compressed");
+        send(0, 0, "b");
+        send(1, 0, "other");
+        ring.closedBecause = "the disk is full";
+
+        assertEquals(
+                expected,
+                String.join(" ", receive(Carrier.NONE).stream().sorted().toList()));
     }
 
     @Test

@@ -96,6 +96,28 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
                 .count();
     }
 
+    /**
+     * Returns how many messages from an offset on precede the first withheld one, or 0 if there is none. A message
+     * counts as withheld if it became visible long before the in-flight message ahead of it, as after a refused dead
+     * letter. Half the pause is enough, because a record's ring time is not exact.
+     */
+    int countBeforeWithheld(long fromOffset) {
+        List<Message> rest = messages.stream()
+                .filter(message -> message.offset >= fromOffset)
+                .toList();
+        long aheadMs = Long.MIN_VALUE;
+        for (int i = 0; i < rest.size(); i++) {
+            Message message = rest.get(i);
+            if (!message.acknowledged) {
+                if (message.visibleMs + PopLimits.DEAD_LETTER_PAUSE_MS / 2 < aheadMs) {
+                    return i;
+                }
+                aheadMs = message.visibleMs;
+            }
+        }
+        return 0;
+    }
+
     boolean belongsTo(String otherAttemptId) {
         return !attemptId.isEmpty() && attemptId.equals(otherAttemptId);
     }

@@ -17,6 +17,9 @@ public record PopLimits(int maxInFlight, int maxBytes, int maxScanned, long maxH
     /** The longest invisible time, which is one day. A consumer that needs longer must extend it. */
     public static final long MAX_INVISIBLE_MS = 24 * 3_600_000L;
 
+    /** The delay before the gRPC adapter retries a message that the dead-letter topic did not accept. */
+    public static final long DEAD_LETTER_PAUSE_MS = 10_000;
+
     /** The maximum number of batches that one request may acknowledge. */
     static final int MAX_BATCH_ACKS = 1024;
 

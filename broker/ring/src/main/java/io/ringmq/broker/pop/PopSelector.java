@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -198,7 +199,8 @@ final class PopSelector {
 
     /**
      * Limits the number of messages that a pop takes from a queue. The gRPC adapter makes dead letters of ordered
-     * messages that have no retry left. That can fail, so later messages must not be in the same batch.
+     * messages that have no retry left. That can fail, so later messages must not be in the same batch. Messages
+     * that the adapter has withheld behind a refused dead letter are left out too, so that their attempts start over.
      */
     int limit(GroupQueue queue, PopRequest pop, int maxMessages) {
         OrderedBatch ordered = pop.inOrder() && pop.followsGroup() ? pops.orderedBatch(queue) : null;
@@ -206,11 +208,12 @@ final class PopSelector {
             return maxMessages;
         }
         GroupConfig group = view.group(pop.group());
+        long from = view.firstReadable(queue.topic(), queue.queueId(), ordered.firstInFlight());
         int exhausted = ordered.countExhausted(
-                view.firstReadable(queue.topic(), queue.queueId(), ordered.firstInFlight()),
-                pop.attempt(),
-                group == null ? GroupConfig.DEFAULT_MAX_RETRIES : group.maxRetries());
-        return exhausted == 0 ? maxMessages : Math.min(maxMessages, exhausted);
+                from, pop.attempt(), group == null ? GroupConfig.DEFAULT_MAX_RETRIES : group.maxRetries());
+        return IntStream.of(exhausted, ordered.countBeforeWithheld(from))
+                .filter(count -> count > 0)
+                .reduce(maxMessages, Math::min);
     }
 
     /**
