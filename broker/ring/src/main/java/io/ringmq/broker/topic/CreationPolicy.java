@@ -128,6 +128,11 @@ public final class CreationPolicy {
         return records;
     }
 
+    /** Returns the records that delete groups, without undoing the resets of a recreated topic. */
+    List<ProposedRecord> deleteGroups(List<String> groups, boolean cleanOffset) {
+        return TopicRecords.deleteGroups(view, groups, cleanOffset, subscribers);
+    }
+
     private static @Nullable String groupOf(String topic) {
         if (TopicNames.isDeadLetter(topic)) {
             return topic.substring(TopicNames.DLQ_PREFIX.length());

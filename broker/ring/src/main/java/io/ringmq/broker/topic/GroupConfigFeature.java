@@ -94,10 +94,7 @@ public final class GroupConfigFeature implements Feature {
     private void delete(Command request, Responder responder) {
         DeleteSubscriptionGroupHeader header = DeleteSubscriptionGroupHeader.parse(request);
         CreationPolicy.requireUserGroup(header.consumerGroup());
-        propose(
-                request,
-                responder,
-                TopicRecords.deleteGroups(catalog, List.of(header.consumerGroup()), header.cleanOffset()));
+        propose(request, responder, creations.deleteGroups(List.of(header.consumerGroup()), header.cleanOffset()));
     }
 
     /** Handles DELETE_SUBSCRIPTION_GROUP_LIST (5003). */
@@ -107,7 +104,7 @@ public final class GroupConfigFeature implements Feature {
         propose(
                 request,
                 new RouteAnnouncingResponder(responder, routes),
-                TopicRecords.deleteGroups(catalog, body.groups(), body.cleanOffset()));
+                creations.deleteGroups(body.groups(), body.cleanOffset()));
     }
 
     private void propose(Command request, Responder responder, List<ProposedRecord> records) {

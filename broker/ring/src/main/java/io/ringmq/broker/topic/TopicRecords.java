@@ -17,7 +17,9 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -137,13 +139,37 @@ final class TopicRecords {
      * Returns the records that delete groups and their pop retry topics.
      *
      * @param cleanOffset whether to delete their offsets too
+     * @param subscribers returns the connected groups that subscribe to a topic
      */
-    static List<ProposedRecord> deleteGroups(CatalogView catalog, List<String> groups, boolean cleanOffset) {
+    static List<ProposedRecord> deleteGroups(
+            SharedState catalog, List<String> groups, boolean cleanOffset, Function<String, Set<String>> subscribers) {
         List<ProposedRecord> records = new ArrayList<>();
         groups.forEach(group -> records.add(Records.deleteGroup(group, cleanOffset)));
         Set<String> deleted = Set.copyOf(groups);
         addPopRetries(catalog, (group, topic) -> deleted.contains(group), records);
+        List<OffsetCommit> unseen = cleanOffset ? unseenResets(catalog, groups, subscribers) : List.of();
+        if (!unseen.isEmpty()) {
+            records.add(Records.resetOffsets(unseen));
+        }
         return requireFits(groups, records);
+    }
+
+    /**
+     * Returns the {@link #resets} that connected consumers have yet to see. They outlive the group's other offsets,
+     * because these consumers still have their positions in the earlier topic.
+     */
+    private static List<OffsetCommit> unseenResets(
+            SharedState state, List<String> groups, Function<String, Set<String>> subscribers) {
+        Map<String, Set<String>> running = new HashMap<>();
+        return groups.stream()
+                .distinct()
+                .flatMap(group -> state.committedOffsets(group).keySet().stream()
+                        .map(queue -> new OffsetCommit(group, queue.topic(), queue.queueId(), 0)))
+                .filter(first -> state.pendingReset(first.group(), first.topic(), first.queueId()) == 0
+                        && state.mayHaveBeenDeleted(first.topic())
+                        && running.computeIfAbsent(first.topic(), subscribers).contains(first.group()))
+                .limit(MAX_RESETS)
+                .toList();
     }
 
     /** Checks the number of records, unless the request names only one item and so cannot be made smaller. */

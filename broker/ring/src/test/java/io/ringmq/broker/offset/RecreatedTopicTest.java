@@ -238,6 +238,34 @@ class RecreatedTopicTest {
     }
 
     @Test
+    void consumerWhoseGroupIsDeletedBeforeItSeesTheNewTopicSkipsNothing() {
+        heartbeat("t");
+        delete("t");
+        ring.createTopic("t", 1);
+        GroupRules.delete("cg", false).forEach(request -> ring.handle(request).response(ResponseCode.SUCCESS));
+        heartbeat("t");
+        send("t", OLD_MESSAGES + 3);
+        assertNothingIsSkipped("t", OLD_MESSAGES + 3);
+    }
+
+    @Test
+    void deletedGroupWithoutConsumersKeepsNoReset() {
+        delete("t");
+        ring.createTopic("t", 1);
+        GroupRules.delete("cg", false).forEach(request -> ring.handle(request).response(ResponseCode.SUCCESS));
+        assertEquals(Map.of(), ring.view().committedOffsets("cg"));
+    }
+
+    @Test
+    void consumerWhoseGroupWasDeletedBeforeTheTopicSkipsNothing() {
+        heartbeat("t");
+        GroupRules.delete("cg", false).forEach(request -> ring.handle(request).response(ResponseCode.SUCCESS));
+        delete("t");
+        send("t", OLD_MESSAGES + 3);
+        assertNothingIsSkipped("t", OLD_MESSAGES + 3);
+    }
+
+    @Test
     void firstTopicOfItsNameResetsNoSubscriber() {
         heartbeat("u");
         ring.createTopic("u", 1);
