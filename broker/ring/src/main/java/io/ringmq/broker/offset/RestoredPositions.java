@@ -4,7 +4,6 @@ import io.ringmq.broker.state.RingHistory;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.remoting.message.GroupNames;
-import io.ringmq.remoting.message.TopicNames;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,12 +15,11 @@ import org.jspecify.annotations.Nullable;
  * a consumer that continued at such a position would skip new messages. Thread-safe.
  *
  * <p>A group is <em>unconfirmed</em> in a queue until it has committed an offset beyond the restored end. Until then the
- * leader serves its pulls, and a position is <em>stale</em> if it is beyond both that end and everything that the leader
- * has served. This needs no offset in the backup and nothing from the client.
+ * leader serves its pulls, and a position is <em>stale</em> if it is beyond both the group's progress and everything that
+ * the leader has served. This needs no offset in the backup and nothing from the client.
  *
- * <p>The restore has also lost recent retries, so it resets every committed offset. Where a group has progress but no
- * offset to reset, as after it has expired, that progress takes the place of the restored end. For a group with
- * a retry topic but no progress, the start of the queue does.
+ * <p>The restore has also lost recent retries, and perhaps their topic. A position below the restored end can
+ * therefore be stale too: the consumer may have sent back any message beyond the group's progress.
  *
  * <p>A consumer that chooses its own position looks the same, so the check ends {@value #CHECK_MS} ms after the restore.
  * If the leader changes or evicts what it has served, consumers go back once more.
@@ -43,7 +41,7 @@ public final class RestoredPositions {
 
     private record Queue(long restoreOffset, int topicId, int queueId) {}
 
-    private record Key(String group, Queue queue, long restoredEnd) {}
+    private record Key(String group, Queue queue) {}
 
     /**
      * Creates the check.
@@ -95,7 +93,7 @@ public final class RestoredPositions {
         if (end == null) {
             end = raise(ends, queue, state.firstFrom(topicName, queueId, restore.physicalOffset()));
         }
-        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, end);
+        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue);
     }
 
     private synchronized @Nullable Long knownEnd(Queue queue) {
@@ -104,14 +102,7 @@ public final class RestoredPositions {
 
     /** Returns the highest position that is valid before the leader has served the group. */
     private long initialLimit(Key key, String topic) {
-        if (state.committedOffset(key.group, topic, key.queue.queueId) >= 0) {
-            return key.restoredEnd;
-        }
-        long next = state.nextOffset(key.group, topic, key.queue.queueId);
-        if (next >= 0) {
-            return next;
-        }
-        return state.find(TopicNames.retry(key.group)) == null ? key.restoredEnd : 0;
+        return Math.max(0, state.nextOffset(key.group, topic, key.queue.queueId));
     }
 
     private synchronized long served(Key key) {

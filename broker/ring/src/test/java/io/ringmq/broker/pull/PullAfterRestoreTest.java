@@ -68,9 +68,32 @@ class PullAfterRestoreTest {
 
     @Test
     void positionThatTheBackupHasIsKept() {
+        commit("awaited", 2);
         restoreAndSend();
 
         pull(2).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void groupGoesBackEvenIfTheBackupLacksItsRetryTopic() {
+        restore();
+
+        commit("awaited", 2);
+        assertMoved(0, pull(2));
+    }
+
+    /** The consumer still works on the first message, and had sent the second one back. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitOfAnUnfinishedMessageDoesNotHideLostRetries(boolean backupHasOffset) {
+        ring.createTopic("%RETRY%cg", 1);
+        if (backupHasOffset) {
+            commit("awaited", 0);
+        }
+        restore();
+        commit("awaited", 0);
+
+        assertMoved(0, pull(2));
     }
 
     /** The restore has also lost the retries of the messages that the consumer has passed since. */
