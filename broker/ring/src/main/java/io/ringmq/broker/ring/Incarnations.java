@@ -2,10 +2,12 @@ package io.ringmq.broker.ring;
 
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.RingHistory;
+import io.ringmq.broker.state.RingTime;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.time.RingClock;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.store.record.ProposedRecord;
-import java.time.Clock;
+import java.util.List;
 
 /** Decides on this replica when the ring begins a new incarnation; {@link LeaderAnnouncement} proposes the record. Thread-safe. */
 final class Incarnations {
@@ -13,9 +15,9 @@ final class Incarnations {
     private final RaftGroup group;
     private final SharedState state;
     private final RestoredFlag mark;
-    private final Clock clock;
+    private final RingClock clock;
 
-    Incarnations(RaftGroup group, SharedState state, RestoredFlag mark, Clock clock) {
+    Incarnations(RaftGroup group, SharedState state, RestoredFlag mark, RingClock clock) {
         this.group = group;
         this.state = state;
         this.mark = mark;
@@ -28,8 +30,14 @@ final class Incarnations {
     }
 
     ProposedRecord next(boolean restored) {
-        return RingHistory.RaiseIncarnation.after(state.history().incarnation(), clock.millis(), restored)
+        return RingHistory.RaiseIncarnation.after(state.history().incarnation(), clock.wallMs(), restored)
                 .toRecord();
+    }
+
+    /** Returns the records of a restore. They begin with its ring time, because the log's last reading is from the backup. */
+    List<ProposedRecord> restore() {
+        RingTime.ClockReading reading = clock.reading();
+        return reading == null ? List.of(next(true)) : List.of(reading.toRecord(), next(true));
     }
 
     /**

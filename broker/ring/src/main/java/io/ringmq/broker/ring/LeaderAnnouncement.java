@@ -78,7 +78,7 @@ final class LeaderAnnouncement {
             raiseOnceAllHaveReported(term, incarnations.isRestored());
         } else if (incarnations.isRestored() && levels.current() >= FeatureLevel.LEVEL_4) {
             LOG.warn("ring {} was restored, and begins a new incarnation", group.name());
-            records.add(0, incarnations.next(true));
+            records.addAll(0, incarnations.restore());
         }
         propose(records, () -> retry(term));
     }

@@ -86,7 +86,7 @@ public final class Ring implements AutoCloseable {
                 group, settings.zones(), () -> readiness.notReadyReason(identity.ringName()) == null, runtime);
         features = new RingFeatures(
                 group, parts, settings, runtime, versions, registration, verification, zones, admin, restored);
-        incarnations = new Incarnations(group, parts.shared(), restored, runtime.clock());
+        incarnations = new Incarnations(group, parts.shared(), restored, features.clock());
         announcement = new LeaderAnnouncement(group, view, features.levels(), settings, runtime.timer(), incarnations);
         arrivalListeners = features.all().stream()
                 .filter(Feature.ArrivalListener.class::isInstance)

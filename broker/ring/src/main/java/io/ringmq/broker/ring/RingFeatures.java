@@ -428,6 +428,10 @@ final class RingFeatures {
         return proposals.levels();
     }
 
+    RingClock clock() {
+        return proposals.clock();
+    }
+
     boolean hasRequesters() {
         return membership.hasRequesters();
     }

@@ -207,7 +207,8 @@ public final class RingHistory implements StatePart {
             }
         });
         shared.offsets().resetAllToCommitted(batch);
-        long ringMs = shared.time().toRingMs(TimeUnit.MICROSECONDS.toMillis(restoredAt));
+        // Under a slow clock the incarnation is far from the time, so the preceding reading bounds it.
+        long ringMs = shared.time().ofRecord(TimeUnit.MICROSECONDS.toMillis(restoredAt));
         lastRestore = new Restore(physicalOffset, ringMs);
         batch.put(
                 Family.META,

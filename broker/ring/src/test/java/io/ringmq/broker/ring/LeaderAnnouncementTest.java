@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.proposal.FeatureLevelGuard;
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.RingTime;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.time.RingClock;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.twin.ManualTimer;
 import io.ringmq.raft.RaftPeer;
@@ -15,12 +18,19 @@ import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.store.disk.MemoryDisk;
 import io.ringmq.store.state.MemoryStateStore;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderAnnouncementTest {
     private static final RaftPeer OTHER = new RaftPeer("other", 9911);
+
+    private final RingSettings settings = TestRing.settings(
+            new RingIdentity("DefaultCluster", "ring-0", "n0", TestRing.ADDRESS),
+            new AutoCreation(true, 8, true),
+            DelayLevels.standard());
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, false", "99, false", "1, true", "2, true", "3, true", "99, true"})
@@ -28,17 +38,14 @@ class LeaderAnnouncementTest {
         RingApplier applier = new RingApplier("ring-0", new MemoryStateStore());
         RingView view = applier.parts().shared();
         ManualTimer timer = new ManualTimer(0);
-        RingSettings settings = TestRing.settings(
-                new RingIdentity("DefaultCluster", "ring-0", "n0", TestRing.ADDRESS),
-                new AutoCreation(true, 8, true),
-                DelayLevels.standard());
         Introduction other = new Introduction("any", 1, otherLevel, 0, 0, List.of());
         try (SoloRaftGroup group = new SoloRaftGroup("ring-0", TestRing.openLog(new MemoryDisk()), applier)) {
             group.learners.add(OTHER);
             if (!reportsLate) {
                 group.introductions.notified.put(OTHER, other);
             }
-            Incarnations incarnations = new Incarnations(group, applier.parts().shared(), RestoredFlag.NONE, timer);
+            RingClock clock = new RingClock(group::isLeader, applier.parts().shared(), timer, timer::millis);
+            Incarnations incarnations = new Incarnations(group, applier.parts().shared(), RestoredFlag.NONE, clock);
             new LeaderAnnouncement(
                             group, view, new FeatureLevelGuard(group, view, () -> false), settings, timer, incarnations)
                     .announce(group.term());
@@ -53,6 +60,38 @@ class LeaderAnnouncementTest {
                     otherLevel >= FeatureLevel.LEVEL_4,
                     applier.parts().shared().history().incarnation() > 0);
         }
+    }
+
+    /** The wall clock is before the ring's founding, before its last write, or after both. */
+    @ParameterizedTest
+    @ValueSource(longs = {-7_200_000, -1_800_000, 7_200_000})
+    void aRestoreHasTheRingsTimeWhateverTheWallClockShows(long aheadMs) {
+        try (TestRing ring = new TestRing()) {
+            ring.timer.skip(3_600_000);
+            ring.createTopic("t", 1);
+            SharedState state = ring.parts().shared();
+            ManualTimer wall = new ManualTimer(ring.timer.millis() + aheadMs);
+            RingClock clock = new RingClock(() -> true, state, wall, () -> 0);
+            Incarnations incarnations = new Incarnations(ring.group(), state, new Restored(), clock);
+            FeatureLevelGuard levels = new FeatureLevelGuard(ring.group(), state, () -> false);
+
+            new LeaderAnnouncement(ring.group(), state, levels, settings, wall, incarnations)
+                    .announce(ring.group().term());
+
+            long restoredMs =
+                    Objects.requireNonNull(state.history().lastRestore()).ringMs();
+            assertEquals(0, (double) (restoredMs - clock.millis()), (double) RingTime.MAX_AGE_MS);
+        }
+    }
+
+    private static final class Restored implements RestoredFlag {
+        @Override
+        public boolean isSet() {
+            return true;
+        }
+
+        @Override
+        public void clear() {}
     }
 
     @Test
