@@ -16,6 +16,7 @@ import io.ringmq.store.state.StateStore;
  *  key                                    value
  *  "incarnation", "lastEpoch"             number 8
  *  "origin"                               the first incarnation 8; absent until there is a second
+ *  "restoredAt"                           the incarnation of the last restore 8; later tables start above it
  *  "groupEpochs/" ..., "topicEpochs/" ... high-water marks
  * </pre>
  *
@@ -27,6 +28,7 @@ final class Epochs {
 
     private static final byte[] INCARNATION = StateKeys.name("incarnation");
     private static final byte[] ORIGIN = StateKeys.name("origin");
+    private static final byte[] RESTORED_AT = StateKeys.name("restoredAt");
     private static final byte[] LAST = StateKeys.name("lastEpoch");
 
     private final FeatureLevel level;
@@ -34,6 +36,7 @@ final class Epochs {
     private final HighWaterMarks topicEpochs;
     private volatile long incarnation;
     private volatile long origin;
+    private volatile long restoredAt;
     private long last;
 
     Epochs(StateStore store, FeatureLevel level) {
@@ -42,6 +45,7 @@ final class Epochs {
         topicEpochs = new HighWaterMarks(store, "topicEpochs/");
         incarnation = StateKeys.number(store, INCARNATION);
         origin = StateKeys.number(store, ORIGIN);
+        restoredAt = StateKeys.number(store, RESTORED_AT);
         last = StateKeys.number(store, LAST);
     }
 
@@ -67,6 +71,16 @@ final class Epochs {
         batch.put(Family.META, INCARNATION, StateKeys.longBytes(incarnation));
     }
 
+    long restoredAt() {
+        return restoredAt;
+    }
+
+    /** Records that the current incarnation began with a restore. */
+    void restored(StateBatch batch) {
+        restoredAt = incarnation;
+        batch.put(Family.META, RESTORED_AT, StateKeys.longBytes(restoredAt));
+    }
+
     /** Returns an epoch greater than all earlier ones. */
     long next(StateBatch batch) {
         if (level.level() >= FeatureLevel.LEVEL_4) {
@@ -80,9 +94,9 @@ final class Epochs {
         return Math.max(groupEpochs.get(group), topicEpochs.get(topic));
     }
 
-    /** Returns whether a topic of this name, or one that shares its slot, has been deleted. */
+    /** Returns whether a topic of this name, or one that shares its slot, has been deleted. A restore may have lost any topic. */
     boolean mayHaveBeenDeleted(String topic) {
-        return topicEpochs.get(topic) > 0;
+        return restoredAt > 0 || topicEpochs.get(topic) > 0;
     }
 
     void offsetsDeleted(StateBatch batch, String group) {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  key                     value
- *  "restoredAt"            the incarnation of the last restore 8; later tables start above it
  *  "lastRestore"           the physical offset of its record 8, its ring time 8
  *  "lastVersions/" ...     the high-water marks of deleted tables
  *  "versions/" topic id 4  the table's versions; absent if they are plain
@@ -38,14 +37,12 @@ public final class RingHistory implements StatePart {
     /** The highest number that a record may set. It leaves headroom for all later versions and epochs. */
     private static final long MAX_NUMBER = 1L << 62;
 
-    private static final byte[] RESTORED_AT = StateKeys.name("restoredAt");
     private static final byte[] LAST_RESTORE = StateKeys.name("lastRestore");
     private static final byte[] VERSIONS = StateKeys.name("versions/");
 
     private final SharedState shared;
     private final Epochs epochs;
     private final HighWaterMarks lastVersions;
-    private volatile long restoredAt;
     private volatile @Nullable Restore lastRestore;
     private volatile Runnable restoreListener = () -> {};
     private List<StatePart> features = List.of();
@@ -113,7 +110,6 @@ public final class RingHistory implements StatePart {
         this.shared = shared;
         this.epochs = epochs;
         lastVersions = new HighWaterMarks(store, "lastVersions/");
-        restoredAt = StateKeys.number(store, RESTORED_AT);
         byte[] restore = store.get(Family.META, LAST_RESTORE);
         if (restore != null) {
             ByteBuffer in = ByteBuffer.wrap(restore);
@@ -152,7 +148,7 @@ public final class RingHistory implements StatePart {
      * Thread-safe.
      */
     public long restoredAt() {
-        return restoredAt;
+        return epochs.restoredAt();
     }
 
     /** Returns the last restore, or null if there was none. Thread-safe. */
@@ -169,7 +165,7 @@ public final class RingHistory implements StatePart {
      * Returns an upper bound on the versions that deleted or lost tables of this name had in this ring. Thread-safe.
      */
     public long lastVersion(String table) {
-        return Math.max(restoredAt, lastVersions.get(table));
+        return Math.max(restoredAt(), lastVersions.get(table));
     }
 
     @Override
@@ -195,8 +191,8 @@ public final class RingHistory implements StatePart {
     }
 
     private void restored(StateBatch batch, long physicalOffset) {
-        restoredAt = epochs.incarnation();
-        batch.put(Family.META, RESTORED_AT, StateKeys.longBytes(restoredAt));
+        epochs.restored(batch);
+        long restoredAt = restoredAt();
         // Versions that came from another ring may be ahead of this ring's clock.
         lastVersions.raiseFrom(batch, restoredAt, last -> RaiseIncarnation.above(last, restoredAt));
         shared.catalog().forEachTopic(topic -> {
