@@ -79,6 +79,19 @@ class IntroductionsTest {
     }
 
     @Test
+    void membersLearnEachOthersClientPorts() {
+        Introduction reported = with("16MiB", "a").withClientPorts(Map.of("ring-0", 10_911, "ring-1", 65_535));
+        introductions.put(2, reported);
+        try (cluster) {
+            Introductions first =
+                    cluster.startAll().member(0).group.membership().introductions();
+            Polling.until(
+                    "the ports are known",
+                    () -> reported.equals(first.known().get(cluster.peers().get(2))));
+        }
+    }
+
+    @Test
     void valuesOfAnyLengthAreCompared() {
         String common = "ring-0:4711:9af03c11;".repeat(20);
         introductions.putAll(Map.of(0, with(common, common), 1, with(common, common), 2, with(common, common + "b")));

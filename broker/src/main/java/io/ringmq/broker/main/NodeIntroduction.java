@@ -40,12 +40,14 @@ final class NodeIntroduction implements Supplier<Introduction> {
     private final Capacity capacity;
     private final Supplier<Lifecycle> lifecycle;
     private final Map<String, String> externalAddresses;
+    private final Map<String, Integer> clientPorts = new TreeMap<>();
     private final List<Setting> settings = new ArrayList<>();
 
     NodeIntroduction(BrokerConfig config, Capacity capacity, @Nullable AdminKey key, Supplier<Lifecycle> lifecycle) {
         this.lifecycle = lifecycle;
         this.capacity = capacity;
         externalAddresses = config.network().external().byRing(config.node().rings());
+        config.node().rings().forEach(ring -> clientPorts.put(ring.name(), ring.port()));
         config.effective().stream()
                 .filter(setting -> BINDING.contains(setting.key()) || SHOULD_MATCH.contains(setting.key()))
                 .forEach(setting ->
@@ -83,6 +85,7 @@ final class NodeIntroduction implements Supplier<Introduction> {
                         capacity.diskBytes().getAsLong(),
                         settings)
                 .withExternalAddresses(externalAddresses)
+                .withClientPorts(clientPorts)
                 .withLifecycle(lifecycle.get());
     }
 }

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  *  ..    {@link ReaderSupport}, if anything follows: zone, then 1 byte: 1 if it is ready, plus 2 if it has readers
  *  ..    external addresses, if anything follows: number (2 bytes), for each the name of a ring and the address
  *  ..    {@link Lifecycle}, if anything follows: the name of the stop, number (2 bytes), for each a group
+ *  ..    client ports, if anything follows: number (2 bytes), for each the name of a ring and the port (2 bytes)
  * </pre>
  *
  * @param release the node's release, or empty if it does not report one
@@ -35,6 +36,7 @@ import java.util.regex.Pattern;
  * @param reading the service that the node's replica offers to readers
  * @param externalAddresses the {@code host:port} at which external clients reach the node, by ring
  * @param lifecycle what is about to end on the node
+ * @param clientPorts the node's client port, by ring
  */
 public record Introduction(
         String release,
@@ -45,7 +47,8 @@ public record Introduction(
         List<Setting> settings,
         ReaderSupport reading,
         Map<String, String> externalAddresses,
-        Lifecycle lifecycle) {
+        Lifecycle lifecycle,
+        Map<String, Integer> clientPorts) {
 
     /** The introduction of a node that reports nothing. */
     public static final Introduction NONE = new Introduction("", 1, 1, 0, 0, List.of());
@@ -152,27 +155,70 @@ public record Introduction(
     public Introduction {
         settings = List.copyOf(settings);
         externalAddresses = Map.copyOf(externalAddresses);
+        clientPorts = Map.copyOf(clientPorts);
     }
 
     /** Creates an introduction that reports nothing about readers. */
     public Introduction(
             String release, int minLevel, int maxLevel, long heapBytes, long diskBytes, List<Setting> settings) {
-        this(release, minLevel, maxLevel, heapBytes, diskBytes, settings, ReaderSupport.NONE, Map.of(), Lifecycle.NONE);
+        this(
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                ReaderSupport.NONE,
+                Map.of(),
+                Lifecycle.NONE,
+                Map.of());
     }
 
     public Introduction withReading(ReaderSupport other) {
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, other, externalAddresses, lifecycle);
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                other,
+                externalAddresses,
+                lifecycle,
+                clientPorts);
     }
 
     public Introduction withExternalAddresses(Map<String, String> byRing) {
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, byRing, lifecycle);
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, byRing, lifecycle, clientPorts);
     }
 
     public Introduction withLifecycle(Lifecycle other) {
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, externalAddresses, other);
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                reading,
+                externalAddresses,
+                other,
+                clientPorts);
+    }
+
+    public Introduction withClientPorts(Map<String, Integer> byRing) {
+        return new Introduction(
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                reading,
+                externalAddresses,
+                lifecycle,
+                byRing);
     }
 
     /** Returns whether the node reports that a group is retired. */
@@ -226,7 +272,7 @@ public record Introduction(
             out.writeUTF(setting.key);
             out.writeUTF(setting.value);
         }
-        boolean hasLifecycle = !lifecycle.equals(Lifecycle.NONE);
+        boolean hasLifecycle = !lifecycle.equals(Lifecycle.NONE) || !clientPorts.isEmpty();
         if (!reading.equals(ReaderSupport.NONE) || !externalAddresses.isEmpty() || hasLifecycle) {
             reading.write(out);
         }
@@ -239,6 +285,13 @@ public record Introduction(
         }
         if (hasLifecycle) {
             lifecycle.write(out);
+        }
+        if (!clientPorts.isEmpty()) {
+            out.writeShort(clientPorts.size());
+            for (Map.Entry<String, Integer> ring : clientPorts.entrySet()) {
+                out.writeUTF(ring.getKey());
+                out.writeShort(ring.getValue());
+            }
         }
     }
 
@@ -259,8 +312,12 @@ public record Introduction(
             external.put(text(in), text(in));
         }
         Lifecycle lifecycle = in.available() > 0 ? Lifecycle.read(in) : Lifecycle.NONE;
+        Map<String, Integer> ports = new HashMap<>();
+        for (int left = in.available() > 0 ? in.readUnsignedShort() : 0; left > 0; left--) {
+            ports.put(text(in), in.readUnsignedShort());
+        }
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, external, lifecycle);
+                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, external, lifecycle, ports);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
+import io.ringmq.raft.rpc.Introduction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ final class AnnouncedLeader implements RingLeader {
             return removed ? last.addressOf(announced) : null;
         }
         if (announced.term() != group.term()) {
-            return null;
+            return last.announced == null ? introducedAddress(leader) : null;
         }
         Known known = last;
         if (!announced.equals(known.announced) || !leader.equals(known.member)) {
@@ -60,6 +61,16 @@ final class AnnouncedLeader implements RingLeader {
             last = known;
         }
         return known.address;
+    }
+
+    /**
+     * Returns the address from a member's introduction. A restarted replica may need seconds to apply the log up to the
+     * announcement, and clients with an old route send to it meanwhile.
+     */
+    private @Nullable String introducedAddress(RaftPeer member) {
+        Introduction reported = group.membership().introductions().known().getOrDefault(member, Introduction.NONE);
+        Integer port = reported.clientPorts().get(ringName());
+        return port == null || port == 0 ? null : new RaftPeer(member.host(), port).toString();
     }
 
     private record Known(

@@ -47,6 +47,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -233,6 +234,7 @@ public final class Replica {
                                 resources.heapBytes,
                                 resources.diskBytes,
                                 List.of())
+                        .withClientPorts(Map.of(owner.name, port))
                         .withReading(group.membership().own().reading()));
     }
 
