@@ -35,6 +35,9 @@ public final class Cleaning {
     /** The room that padding leaves in a segment for its own headers. */
     private static final int HEADER_BYTES = 128;
 
+    /** The shortest mean time between a node's paddings of a ring. Every segment stays in the heap several times. */
+    private static final int PADDING_INTERVAL_MS = 2_000;
+
     /** Why segments are deleted. All segments of a simulated disk date from 1970. */
     private record Reason(String name, int reservedHours, long maxLogBytes, long usedPercent) {
         RetentionSettings settings() {
@@ -55,6 +58,7 @@ public final class Cleaning {
     private final Node node;
     private final Reason reason;
     private final RandomGenerator random;
+    private final int intervalMs;
     private final List<RetainedLog> logs = new ArrayList<>();
 
     private Cleaning(Simulation simulation, Node node, Reason reason, RandomGenerator random) {
@@ -63,6 +67,7 @@ public final class Cleaning {
         this.node = node;
         this.reason = reason;
         this.random = random;
+        intervalMs = random.nextInt(50, 3_000);
     }
 
     /** A fault that runs retention on one node, and sometimes on several or all. */
@@ -84,7 +89,7 @@ public final class Cleaning {
     private Retention start() {
         Retention retention = new Retention(
                 reason.settings(), reason::disk, node.clock, cluster.scheduler, this::observe, () -> logs);
-        retention.every(random.nextInt(50, 3_000));
+        retention.every(intervalMs);
         return retention;
     }
 
@@ -110,7 +115,7 @@ public final class Cleaning {
                             running::uploadHold));
                 }
             }
-            if (random.nextInt(4) == 0) {
+            if (random.nextInt(Math.max(4, PADDING_INTERVAL_MS / intervalMs)) == 0) {
                 endSegment(ring);
             }
         }
