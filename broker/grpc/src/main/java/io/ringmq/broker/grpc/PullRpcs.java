@@ -161,8 +161,7 @@ final class PullRpcs {
         return responses;
     }
 
-    private static void update(
-            RingCall call, UpdateOffsetRequest request, Outcome<List<UpdateOffsetResponse>> outcome) {
+    static void update(RingCall call, UpdateOffsetRequest request, Outcome<List<UpdateOffsetResponse>> outcome) {
         TopicQueue queue = queue(call, request.getMessageQueue());
         OffsetOperations.Commit commit = new OffsetOperations.Commit(
                 ResourceNames.group(request.getGroup()),
@@ -171,7 +170,7 @@ final class PullRpcs {
                 offset(request.getOffset()));
         Outcome<Long> responding = outcome.from(offset ->
                 List.of(UpdateOffsetResponse.newBuilder().setStatus(Statuses.OK).build()));
-        call.runIdempotent(call.feature(OffsetFeature.class).commit(), commit, responding);
+        call.run(call.feature(OffsetFeature.class).commit(), commit, responding);
     }
 
     private static void get(RingCall call, GetOffsetRequest request, Outcome<List<GetOffsetResponse>> outcome) {

@@ -6,8 +6,11 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
+import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.TransactionResolution;
+import apache.rocketmq.v2.UpdateOffsetRequest;
+import apache.rocketmq.v2.UpdateOffsetResponse;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RecordingOutcome;
@@ -131,6 +134,27 @@ class RingCallTest {
 
         assertEquals(Code.OK, response.result().get(0).getStatus().getCode());
         assertEquals(1, ring.view().maxOffset("%DLQ%cg", 0));
+    }
+
+    /** The first copy may still arrive, and would undo the commit that follows an acknowledged retry. */
+    @Test
+    void anOffsetCommitWithAnUnknownOutcomeIsNotRetried() {
+        Queue<Integer> codes = new ArrayDeque<>(List.of(ResponseCode.SYSTEM_ERROR, ResponseCode.SUCCESS));
+        Entry.follow(ring, ring).peers = (address, request, timeoutMs) ->
+                CompletableFuture.completedFuture(request.reply(codes.remove(), "from the leader"));
+        RecordingOutcome<List<UpdateOffsetResponse>> response = new RecordingOutcome<>();
+
+        PullRpcs.update(
+                call,
+                UpdateOffsetRequest.newBuilder()
+                        .setGroup(Resource.newBuilder().setName("cg"))
+                        .setMessageQueue(MessageQueue.newBuilder()
+                                .setTopic(Resource.newBuilder().setName("t")))
+                        .build(),
+                response);
+
+        assertEquals(1, codes.size());
+        assertEquals("from the leader", response.unknownReason());
     }
 
     @Test
