@@ -278,7 +278,7 @@ public final class RaftHost implements AutoCloseable {
         startRejoining(lifecycle, rejoining);
         Runnable refresh = contact.introductions()::refresh;
         schedule(lifecycle, "refreshing the members' introductions", INTRODUCTION_REFRESH_MS, refresh);
-        refresh.run();
+        others(group, node).forEach(peer -> contact.checkConnected(peer).thenRun(refresh));
         logIfVotersDiffer(group, opened.membership().voters());
         if (group.log().flushMode() == FlushMode.ASYNC) {
             schedule(lifecycle, "forcing the log", FORCE_EVERY_MS, () -> files.force(opened::fail));

@@ -11,19 +11,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locates the leader of the current term by its host in the ring's membership and the client port that it announced in
- * the log. Its advertised name may not resolve on other nodes. A removed node no longer learns of leaders, so for its
- * remaining clients it falls back to the leader that removed it.
+ * the log, or by its introduction while this replica starts. Its advertised name may not resolve on other nodes.
+ * A removed node no longer learns of leaders, so for its remaining clients it falls back to the leader that removed it.
  */
 final class AnnouncedLeader implements RingLeader {
     private final RaftGroup group;
     private final CatalogView catalog;
     private final RingIdentity identity;
     private volatile Known last = new Known(null, null, "");
+    private volatile boolean caughtUp;
 
     AnnouncedLeader(RaftGroup group, CatalogView catalog, RingIdentity identity) {
         this.group = group;
         this.catalog = catalog;
         this.identity = identity;
+    }
+
+    /** Must be called when the ring has opened, a leader is known or an announcement is applied. */
+    void update() {
+        LeaderAddress announced = catalog.leaderAddress();
+        if (announced != null && group.leader() != null && announced.term() == group.term()) {
+            caughtUp = true;
+        }
     }
 
     @Override
@@ -53,7 +62,7 @@ final class AnnouncedLeader implements RingLeader {
             return removed ? last.addressOf(announced) : null;
         }
         if (announced.term() != group.term()) {
-            return last.announced == null ? introducedAddress(leader) : null;
+            return caughtUp ? null : introducedAddress(leader);
         }
         Known known = last;
         if (!announced.equals(known.announced) || !leader.equals(known.member)) {

@@ -129,7 +129,7 @@ public final class Ring implements AutoCloseable {
         RaftGroup group = openGroup.apply(applier);
         Ring ring = new Ring(group, applier, settings, runtime, admin, restored);
         applier.attach(ring, runtime);
-        ring.incarnations.settle();
+        ring.checkAnnouncement();
         ring.readiness.readVoters();
         if (group.isLeader()) {
             ring.leaderStarted(group.term());
@@ -193,13 +193,19 @@ public final class Ring implements AutoCloseable {
         });
     }
 
+    /** Ends what lasts only until the current leader's announcement is applied. */
+    private void checkAnnouncement() {
+        incarnations.settle();
+        features.leader().update();
+    }
+
     /**
      * Handles a newly known leader. A deposed leader stays in the routes until this point, because clients need some
      * node to send to.
      */
     void leaderKnown(RaftPeer leader) {
         if (!leader.equals(group.self())) {
-            incarnations.settle();
+            checkAnnouncement();
             registration.following();
             readiness.readVoters();
             features.all().forEach(Feature::leaderElsewhere);
@@ -247,7 +253,7 @@ public final class Ring implements AutoCloseable {
 
             @Override
             public void leaderAnnounced(LeaderAddress address) {
-                incarnations.settle();
+                checkAnnouncement();
             }
         };
     }

@@ -16,7 +16,6 @@ import io.ringmq.broker.cluster.ClusterNodes;
 import io.ringmq.broker.cluster.MemberAddresses;
 import io.ringmq.broker.cluster.Peers;
 import io.ringmq.broker.cluster.RingIdentity;
-import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.compaction.RowBudget;
 import io.ringmq.broker.compaction.RowMaintenance;
 import io.ringmq.broker.compaction.RowMessages;
@@ -100,7 +99,7 @@ final class RingFeatures {
     private final TopicTable versions;
 
     private final Proposals proposals;
-    private final RingLeader leader;
+    private final AnnouncedLeader leader;
     private final LeaderForwarder forwarder;
     private final TopicResolver topics;
     private final LargeResponses largeResponses;
@@ -426,6 +425,10 @@ final class RingFeatures {
 
     FeatureLevelGuard levels() {
         return proposals.levels();
+    }
+
+    AnnouncedLeader leader() {
+        return leader;
     }
 
     RingClock clock() {

@@ -41,6 +41,7 @@ class AnnouncedLeaderTest {
     @Test
     void aStartingReplicaFindsTheLeaderBeforeItHasAppliedTheAnnouncement() {
         applyAnnouncementOfAnotherTerm();
+        leader.update();
         assertEquals("n1:1", leader.address());
     }
 
@@ -53,7 +54,7 @@ class AnnouncedLeaderTest {
 
     @Test
     void aReplicaThatHasCaughtUpReliesOnAnnouncements() {
-        assertEquals("n1:" + TestRing.ADDRESS.getPort(), leader.address());
+        leader.update();
         applyAnnouncementOfAnotherTerm();
         assertNull(leader.address());
     }
