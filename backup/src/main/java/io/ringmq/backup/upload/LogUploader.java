@@ -131,7 +131,8 @@ final class LogUploader {
         List<BackupId> found = BackupId.list(destination.store(), id.ring());
         if (!found.isEmpty() && found.stream().noneMatch(other -> other.origin() == id.origin())) {
             throw new BackupException("backupUrl has the backup of another cluster's ring " + id.ring() + ", in "
-                    + found.get(0).directory() + "; give each cluster a prefix of its own");
+                    + found.get(0).directory() + "; give each cluster a prefix of its own. An upgraded ring also needs"
+                    + " a new prefix if it was restored from files that are older than its first upload");
         }
     }
 

@@ -30,6 +30,7 @@ public final class Backup {
     private final @Nullable BackupId uploads;
     private final Map<Queue, Long> ends = new HashMap<>();
     private final long takenMs;
+    private final boolean hasOrigin;
     private final List<Pack> packs;
 
     private Backup(SimulatedCluster cluster, SimulatedRing ring, Replica source, List<Replica> holders) {
@@ -47,6 +48,7 @@ public final class Backup {
                 ends.put(new Queue(topic.name(), id), view.maxOffset(topic.name(), id));
             }
         });
+        hasOrigin = ((SharedState) view).history().origin() != 0;
         takenMs = cluster.scheduler.millis();
         packs = unexpiredPacks(((SharedState) view).archive());
     }
@@ -81,6 +83,11 @@ public final class Backup {
     /** Returns whether the backup is so old that the ring was right to delete a pack which it needs. */
     public boolean hasOutlivedItsArchive() {
         return packs.stream().anyMatch(pack -> cluster.bucket.hasDulyDeleted(pack, takenMs));
+    }
+
+    /** Returns whether the restored ring would need a new prefix, because the copy is older than the ring's origin. */
+    public boolean needsNewPrefix() {
+        return cluster.settings.backup && !hasOrigin;
     }
 
     /** Kills the replicas, replaces their files, runs a task, and starts those that were running. */

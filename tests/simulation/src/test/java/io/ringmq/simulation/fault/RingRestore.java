@@ -36,7 +36,7 @@ public final class RingRestore {
         Replica source = Simulation.oneOf(ring.replicas, random);
         boolean ofAll = random.nextInt(3) == 0;
         Backup backup = Backup.take(cluster, ring, source, ofAll);
-        if (backup == null) {
+        if (backup == null || backup.needsNewPrefix()) {
             return () -> {};
         }
         cluster.trace.event("backup of " + (ofAll ? ring.name : source));
