@@ -420,11 +420,11 @@ class AwsClusterIT {
             "ZoneB=us-east-1b",
             "ZoneC=us-east-1d"
         };
-        // That release never retries its start, so it tolerates no API error.
+        // That release never retries its start, so it tolerates no API error. The expected text is its own.
         cloud.command("errors", "35", "0");
         assertSays(
                 cloud.refused("run", MockCloud.withLongWaiters(Arguments.of(ACCESS, command))),
-                "holds data but no file system");
+                "holds data that are no file system");
         AwsStack early = new AwsStack(cloud, "early");
         early.delete();
         cloud.command("new-volumes", "zeros");
