@@ -74,6 +74,24 @@ class PullAfterRestoreTest {
         pull(2).response(ResponseCode.SUCCESS);
     }
 
+    /** Such a consumer stores its own offsets, or reads the queue again. */
+    @Test
+    void consumerBehindItsGroupSkipsNothing() {
+        commit("awaited", 2);
+        restoreAndSend();
+
+        assertEquals(
+                6, TestRing.messages(pull(0).response(ResponseCode.SUCCESS)).size());
+    }
+
+    @Test
+    void resetAfterTheRestoreStillMovesAConsumerForward() {
+        restoreAndSend();
+        ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "in", 0, 2))));
+
+        assertMoved(2, pull(0));
+    }
+
     @Test
     void groupGoesBackEvenIfTheBackupLacksItsRetryTopic() {
         restore();
