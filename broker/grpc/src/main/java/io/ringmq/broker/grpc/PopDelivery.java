@@ -172,14 +172,11 @@ final class PopDelivery {
     }
 
     private void deadLetter(Popped delivery, Outcome<Done> settled) {
-        call.run(
-                pops.deadLetter(),
-                delivery.receipt,
-                SettlementRpcs.doneIfNotInFlight(Outcome.of(settled::done, reason -> {
-                    warnings.warn("a message of topic " + pop.topic() + " cannot become a dead letter of group "
-                            + pop.group() + " now: " + reason);
-                    refused.add(delivery.receipt);
-                    settled.done(Done.DONE);
-                })));
+        SettlementRpcs.moveToDeadLetters(call, delivery.receipt, Outcome.of(settled::done, reason -> {
+            warnings.warn("a message of topic " + pop.topic() + " cannot become a dead letter of group " + pop.group()
+                    + " now: " + reason);
+            refused.add(delivery.receipt);
+            settled.done(Done.DONE);
+        }));
     }
 }

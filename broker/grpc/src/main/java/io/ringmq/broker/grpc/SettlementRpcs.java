@@ -226,10 +226,15 @@ final class SettlementRpcs {
         Outcome<Done> responding = outcome.from(done -> List.of(ForwardMessageToDeadLetterQueueResponse.newBuilder()
                 .setStatus(Statuses.OK)
                 .build()));
+        moveToDeadLetters(call, receipt, responding);
+    }
+
+    /** Makes a dead letter of a message, unless it is no longer in flight. Retries once after an unknown outcome. */
+    static void moveToDeadLetters(RingCall call, PopReceipt receipt, Outcome<Done> outcome) {
         Operation<PopReceipt, Done> move = call.feature(PopFeature.class).deadLetter();
         // A retry finds that the first attempt has moved the message, so each attempt takes that as success.
         call.runIdempotent(
-                (same, message, attempt) -> move.run(same, message, doneIfNotInFlight(attempt)), receipt, responding);
+                (same, message, attempt) -> move.run(same, message, doneIfNotInFlight(attempt)), receipt, outcome);
     }
 
     /** Reports a deleted topic or queue as INVALID_RECEIPT_HANDLE, the only code at which a consumer stops retrying. */

@@ -337,6 +337,21 @@ class ReceiveHandlerTest {
     }
 
     @Test
+    void aDeadLetterWhoseResultWasLostCostsLaterMessagesNoAttempt() {
+        ring.raiseLevel();
+        ring.propose(ORDERED, Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 0, 1))));
+        send(0, SysFlags.COMPRESSED, "not compressed");
+        send(0, 0, "b");
+        // The first proposal is the pop, and the second the dead letter.
+        ring.beforeNextProposal(() -> ring.beforeNextProposal(((SoloRaftGroup) ring.group())::loseNextResult));
+
+        List<String> first = receive(Carrier.NONE);
+        ring.timer.advance(10_100);
+        assertEquals(List.of("OK", "b"), first.size() > 1 ? first : receive(Carrier.NONE));
+        assertEquals(1, ring.view().maxOffset("%DLQ%cg", 0));
+    }
+
+    @Test
     void aDeadLetterThatIsRefusedIsTriedAgainAfterAPause() {
         ring.raiseLevel();
         orderWithoutRetries();
