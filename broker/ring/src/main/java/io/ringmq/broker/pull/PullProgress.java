@@ -89,8 +89,7 @@ final class PullProgress {
         Redirect before = redirects.getOrDefault(Target.of(pull), first);
         int left = before.withNoticesLeft(NOTICES).equals(first) ? before.noticesLeft() : NOTICES;
         // A restore only sends consumers back. One that is behind its group would otherwise skip messages.
-        boolean isOfRestore =
-                first.epoch() > 0 && first.epoch() == offsets.history().restoredAt();
+        boolean isOfRestore = offsets.history().isOfRestore(reset);
         boolean isDue = left > 0 && (isOfRestore ? fromOffset > reset.offset() : fromOffset != reset.offset());
         // A follower learns only later that the reset is complete, and must not send the consumer back meanwhile.
         redirects.put(Target.of(pull), first.withNoticesLeft(isDue ? left - 1 : 0));

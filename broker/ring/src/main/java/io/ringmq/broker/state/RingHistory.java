@@ -5,6 +5,7 @@ import io.ringmq.store.state.Family;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,7 @@ public final class RingHistory implements StatePart {
     private static final byte[] LAST_RESTORE = StateKeys.name("lastRestore");
     private static final byte[] VERSIONS = StateKeys.name("versions/");
 
+    private final StateStore store;
     private final SharedState shared;
     private final Epochs epochs;
     private final HighWaterMarks lastVersions;
@@ -107,6 +109,7 @@ public final class RingHistory implements StatePart {
      * @param shared the shared state, which must already have loaded its topics
      */
     RingHistory(StateStore store, SharedState shared, Epochs epochs) {
+        this.store = store;
         this.shared = shared;
         this.epochs = epochs;
         lastVersions = new HighWaterMarks(store, "lastVersions/");
@@ -149,6 +152,19 @@ public final class RingHistory implements StatePart {
      */
     public long restoredAt() {
         return epochs.restoredAt();
+    }
+
+    /** Returns whether the last restore has made a pending reset. May read the store. Thread-safe. */
+    public boolean isOfRestore(OffsetCommit reset) {
+        long restoredAt = restoredAt();
+        if (restoredAt == 0) {
+            return false;
+        }
+        // A reset of any queue raises the epoch of the progress. Only the store has the epoch of each queue.
+        byte[] key = StateKeys.ofGroup(reset.group(), new TopicQueue(reset.topic(), reset.queueId()));
+        return shared.progressEpoch(reset.group(), reset.topic()) == restoredAt
+                || Arrays.equals(
+                        store.get(Family.OFFSETS, key), StateKeys.committedOffset(reset.offset(), true, restoredAt));
     }
 
     /** Returns the last restore, or null if there was none. Thread-safe. */

@@ -85,6 +85,25 @@ class PullAfterRestoreTest {
     }
 
     @Test
+    void resetOfAnotherQueueMovesNoConsumerForward() {
+        ring.createTopic("in", 2);
+        commit("awaited", 2);
+        restoreAndSend();
+        ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "in", 1, 0))));
+
+        pull(0).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void resetToTheRestoredOffsetMovesAConsumerForward() {
+        commit("awaited", 2);
+        restoreAndSend();
+        ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "in", 0, 2))));
+
+        assertMoved(2, pull(0));
+    }
+
+    @Test
     void resetAfterTheRestoreStillMovesAConsumerForward() {
         restoreAndSend();
         ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "in", 0, 2))));
