@@ -116,8 +116,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
         if (offset >= 0) {
             return OptionalLong.of(offset);
         }
-        // The consumer may choose any start.
-        commits.restored().reached(query.group(), query.topic(), query.queueId(), Long.MAX_VALUE);
+        commits.restored().allowAnyStart(query.group(), query.topic(), query.queueId());
         return OptionalLong.empty();
     }
 

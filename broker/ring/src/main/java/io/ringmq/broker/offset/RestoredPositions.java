@@ -41,7 +41,12 @@ public final class RestoredPositions {
 
     private record Queue(long restoreOffset, int topicId, int queueId) {}
 
-    private record Key(String group, Queue queue) {}
+    /** The key of what a group was served, or of the start that it may choose. */
+    private record Key(String group, Queue queue, boolean isChoice) {
+        Key choice() {
+            return new Key(group, queue, true);
+        }
+    }
 
     /**
      * Creates the check.
@@ -63,7 +68,8 @@ public final class RestoredPositions {
     public boolean isStale(String group, String topic, int queueId, long offset) {
         Key key = unconfirmed(group, topic, queueId);
         return key != null
-                && offset > Math.max(initialLimit(key, topic), served(key))
+                && offset > Math.max(initialLimit(key, topic), limit(key))
+                && (state.committedOffset(group, topic, queueId) >= 0 || offset > limit(key.choice()))
                 && offset > state.minOffset(topic, queueId);
     }
 
@@ -72,6 +78,14 @@ public final class RestoredPositions {
         Key key = unconfirmed(group, topic, queueId);
         if (key != null && offset > initialLimit(key, topic)) {
             raise(limits, key, offset);
+        }
+    }
+
+    /** Lets a group choose any start in a queue, until it has an offset there. */
+    void allowAnyStart(String group, String topic, int queueId) {
+        Key key = unconfirmed(group, topic, queueId);
+        if (key != null) {
+            raise(limits, key.choice(), Long.MAX_VALUE);
         }
     }
 
@@ -93,7 +107,7 @@ public final class RestoredPositions {
         if (end == null) {
             end = raise(ends, queue, state.firstFrom(topicName, queueId, restore.physicalOffset()));
         }
-        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue);
+        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, false);
     }
 
     private synchronized @Nullable Long knownEnd(Queue queue) {
@@ -105,7 +119,7 @@ public final class RestoredPositions {
         return Math.max(0, state.nextOffset(key.group, topic, key.queue.queueId));
     }
 
-    private synchronized long served(Key key) {
+    private synchronized long limit(Key key) {
         return limits.getOrDefault(key, 0L);
     }
 

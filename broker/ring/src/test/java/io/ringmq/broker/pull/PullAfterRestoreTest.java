@@ -235,6 +235,23 @@ class PullAfterRestoreTest {
         sdkPull(GroupNames.READERS, 5).response(ResponseCode.SUCCESS);
     }
 
+    /** A new member chooses the first message, while another still has its position from before the restore. */
+    @ParameterizedTest
+    @ValueSource(strings = {"awaited", "one-way", "relayed", "pull"})
+    void choiceOfAStartEndsWithTheFirstCommit(String kind) {
+        restore();
+        ring.handle(RequestCode.QUERY_CONSUMER_OFFSET, new QueryConsumerOffsetHeader("cg", "in", 0, false))
+                .response(ResponseCode.QUERY_NOT_FOUND);
+        pull(0).response(ResponseCode.SUCCESS);
+        commit("awaited", 0);
+        send(4);
+
+        commit(kind, 4);
+        assertEquals(0, ring.view().committedOffset("cg", "in", 0));
+        assertMoved(0, pull(4));
+        pull(2).response(ResponseCode.SUCCESS);
+    }
+
     @Test
     void onlyGroupsThatAreServedNewMessagesTakeUpTheMemoryOfPositions() {
         restoreAndSend();
