@@ -115,7 +115,7 @@ class ConsolePagesIT {
         assertThat(tab.named(AriaRole.REGION, "Rolling restart").getByRole(AriaRole.STATUS))
                 .hasText("Done");
         assertThat(tab.page().getByTitle("If zone zone-b is lost")).hasText("If lost: no outage");
-        tab.askInDialog(tab.page().getByTitle("If zone zone-a is lost"), "Ring ring-0 stops");
+        tab.askInDialog(tab.page().getByTitle("If zone zone-a is lost"), "Ring ring-0 will stop");
         tab.press("Close");
 
         tab.ask(() -> tab.reload("settings"), "The nodes differ in: workerThreads.");
@@ -344,7 +344,7 @@ class ConsolePagesIT {
         String csv = tab.download("Export CSV");
         assertTrue(csv.contains("\"'" + MARKUP + "\""), csv);
         tab.rows("Messages").getByRole(AriaRole.CHECKBOX).first().check();
-        tab.act(() -> tab.press("Resend"), "Group post, and no other", "Resend", "Resent: 1 of 1.");
+        tab.act(() -> tab.press("Resend"), "to group post only", "Resend", "Resent: 1 of 1.");
         CompletableFuture<String> again = new CompletableFuture<>();
         try (PushConsumer consumer = consumer("post", "mail", message -> {
             again.complete(message.text());
