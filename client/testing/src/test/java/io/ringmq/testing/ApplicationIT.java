@@ -94,6 +94,7 @@ class ApplicationIT {
                 "-Dmaven.repo.local=" + local(),
                 "install",
                 "-DskipTests",
+                "-Dringmq.lint=false",
                 "-pl",
                 "client,client/testing",
                 "-am");
