@@ -15,6 +15,7 @@ import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -25,8 +26,10 @@ import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.server.access.Caller;
 import io.ringmq.store.record.ProposedRecord;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -50,9 +53,12 @@ public final class AccessFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(AccessFeature.class);
 
     private static final long RETRY_MS = 100;
+    private static final int MAX_CHANGES = 1_024;
+    private static final long CHANGE_TIMEOUT_MS = 10_000;
+    private static final String BUSY = "too many changes of users are in progress; try again";
 
-    /** The limit on attempts, which is also how many concurrent changes to one user are sure to succeed. */
-    private static final int MAX_ATTEMPTS = 64;
+    /** Only the first is in flight, because even a small change writes the user with all its policies. */
+    private final Queue<QueuedChange> changes = new ArrayDeque<>();
 
     private final String ring;
     private final Caller self;
@@ -140,13 +146,13 @@ public final class AccessFeature implements Feature {
     }
 
     private RequestHandler writeHandler(Function<Command, Change> change) {
-        return (request, responder) -> new ChangeAttempt(request, responder, change, MAX_ATTEMPTS).run();
+        return (request, responder) -> new QueuedChange(request, responder, change).enqueue();
     }
 
     private static <T> T checked(Command request, Function<Command, T> function) {
         try {
             return function.apply(request);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | MalformedBodyException e) {
             throw new CommandException(ResponseCode.INVALID_PARAMETER, String.valueOf(e.getMessage()), e);
         }
     }
@@ -169,45 +175,65 @@ public final class AccessFeature implements Feature {
         return growth <= 0 ? put.toRecord() : (isUrgent ? cost.fromReserve() : cost).attachTo(put.toRecord());
     }
 
-    /** Proposes a change, and recomputes it if the user was modified concurrently. */
-    private final class ChangeAttempt implements Runnable, Responder {
+    /** Proposes a change when it is the first of the queue, and recomputes it if the user was modified meanwhile. */
+    private final class QueuedChange implements Runnable, Responder {
         private final Command request;
         private final Responder responder;
         private final Function<Command, Change> change;
-        private final int attemptsLeft;
+        private final long deadlineMs = runtime.uptimeMs().getAsLong() + CHANGE_TIMEOUT_MS;
         private boolean conflicted;
 
-        ChangeAttempt(Command request, Responder responder, Function<Command, Change> change, int attemptsLeft) {
+        QueuedChange(Command request, Responder responder, Function<Command, Change> change) {
             this.request = request;
             this.responder = responder;
             this.change = change;
-            this.attemptsLeft = attemptsLeft;
+        }
+
+        void enqueue() {
+            responder.keepUntilReply();
+            synchronized (changes) {
+                if (changes.size() >= MAX_CHANGES) {
+                    throw new CommandException(ResponseCode.SYSTEM_BUSY, BUSY);
+                }
+                changes.add(this);
+                if (changes.size() > 1) {
+                    return;
+                }
+            }
+            run();
         }
 
         @Override
         public void run() {
+            conflicted = false;
             try {
+                if (runtime.uptimeMs().getAsLong() > deadlineMs) {
+                    throw new CommandException(ResponseCode.SYSTEM_BUSY, BUSY);
+                }
                 Change requested = checked(request, change);
                 ProposalHandlers.propose(proposals, request, this, List.of(withCost(requested.command())), results -> {
                     conflicted = results.get(0) instanceof ApplyResult.Skipped;
-                    return conflicted
-                            ? request.reply(
-                                    ResponseCode.SYSTEM_BUSY, "this user is being modified concurrently; try again")
-                            : request.reply(ResponseCode.SUCCESS, requested.summary());
+                    return request.reply(ResponseCode.SUCCESS, requested.summary());
                 });
             } catch (CommandException e) {
-                responder.reply(request.reply(e.responseCode(), e.getMessage()));
+                reply(request.reply(e.responseCode(), e.getMessage()));
+            } catch (RuntimeException e) {
+                LOG.error("a change of a user of ring {} has failed", ring, e);
+                reply(request.reply(ResponseCode.SYSTEM_ERROR, "internal error; see the log of the leader"));
             }
         }
 
         @Override
         public void reply(Command response) {
-            if (conflicted && attemptsLeft > 1) {
-                runtime.workers()
-                        .resume(
-                                new RemotingCall(request, responder),
-                                new ChangeAttempt(request, responder, change, attemptsLeft - 1));
-            } else {
+            QueuedChange next;
+            boolean isDone = !conflicted;
+            synchronized (changes) {
+                next = !isDone || changes.remove(this) ? changes.peek() : null;
+            }
+            if (next != null) {
+                runtime.workers().resume(new RemotingCall(next.request, next.responder), next);
+            }
+            if (isDone) {
                 responder.reply(response);
             }
         }

@@ -11,11 +11,13 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.Entry;
 import io.ringmq.broker.state.ResultSink;
+import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.access.Action;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.header.AccessHeaders.UserHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.access.Right;
@@ -128,6 +130,51 @@ class UserTableTest {
         assertTrue(
                 secured.lastAudited().matches("CHANGES .*root.*127.0.0.1.*AUTH_UPDATE_ACL.*User:shop.*Allow Pub on.*"),
                 secured::lastAudited);
+    }
+
+    @Test
+    void changesWaitInABoundedQueueWhileOneIsInFlight() {
+        List<Reply> replies = new ArrayList<>();
+        secured.ring.beforeNextProposal(() -> {
+            // The first is invalid, which must not block the others.
+            replies.add(createWithoutWorker(""));
+            for (int i = 1; i < 1_023; i++) {
+                replies.add(createWithoutWorker("user-" + i));
+            }
+            assertEquals(1, secured.ring.parts().users().count());
+            CommandException full = assertThrows(CommandException.class, () -> createWithoutWorker("one-too-many"));
+            assertEquals(ResponseCode.SYSTEM_BUSY, full.responseCode());
+        });
+
+        secured.user("shop");
+
+        replies.remove(0).response(ResponseCode.INVALID_PARAMETER);
+        replies.forEach(reply -> reply.response(ResponseCode.SUCCESS));
+        assertTrue(replies.stream().allMatch(reply -> reply.kept));
+    }
+
+    @Test
+    void aChangeThatHasWaitedTooLongIsRefused() {
+        List<Reply> late = new ArrayList<>();
+        secured.ring.beforeNextProposal(() -> {
+            late.add(createWithoutWorker("late"));
+            secured.ring.timer.advance(10_001);
+        });
+
+        secured.user("shop");
+
+        late.get(0).response(ResponseCode.SYSTEM_BUSY);
+    }
+
+    /** Calls the handler at once, as a second worker would. */
+    private Reply createWithoutWorker(String name) {
+        Command request = Command.request(RequestCode.AUTH_CREATE_USER, new UserHeader(name))
+                .withBody(new UserBody(name, "a-long-secret", null, null).encode());
+        Reply reply = new Reply(secured.ring.connection);
+        Objects.requireNonNull(secured.ring.ring().handlers().find(request.code()))
+                .handler()
+                .handle(request, reply);
+        return reply;
     }
 
     @Test
