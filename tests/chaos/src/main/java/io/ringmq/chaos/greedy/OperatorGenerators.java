@@ -15,6 +15,7 @@ import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.admin.ReplicaStatusBody;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -108,10 +109,8 @@ final class OperatorGenerators {
                         .after(OperatorGenerators::findLeader)
                         .orResponse(ResponseCode.INVALID_PARAMETER, "voter"),
                 RemotingGenerator.of(
-                        "raise-level",
-                        RequestCode.RAISE_FEATURE_LEVEL,
-                        USE,
-                        d -> d.withHeader(new RaiseLevelHeader(2, false))),
+                                "raise-level", RequestCode.RAISE_FEATURE_LEVEL, USE, OperatorGenerators::raiseLevel)
+                        .after(d -> d.require(RequestCode.GET_REPLICA_STATUS, GeneratorContext::request)),
                 RemotingGenerator.of("snapshot", RequestCode.TAKE_SNAPSHOT, SURVEY, GeneratorContext::request),
                 RemotingGenerator.of("maintenance", RequestCode.SET_MAINTENANCE, USE, d -> d.request("on", false)),
                 RemotingGenerator.of("restart", RequestCode.RESTART_NODE, USE, d -> d.request("dryRun", true))
@@ -159,6 +158,12 @@ final class OperatorGenerators {
         return d.request(
                 "leader",
                 Objects.requireNonNull(d.fixture().members().get(d.probe().leader())));
+    }
+
+    private static Command raiseLevel(GeneratorContext d) {
+        ReplicaStatusBody status = ReplicaStatusBody.decode(d.prepared().body().duplicate());
+        return d.withHeader(
+                new RaiseLevelHeader(Objects.requireNonNull(status.release()).maxLevel(), false));
     }
 
     private static String leader(GeneratorContext d) {
