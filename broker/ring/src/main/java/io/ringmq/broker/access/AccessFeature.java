@@ -5,6 +5,8 @@ import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.budget.ByteCost;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.Outcome;
+import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.call.RefusalCodec;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.proposal.ProposalHandlers;
@@ -54,7 +56,7 @@ public final class AccessFeature implements Feature {
 
     private static final long RETRY_MS = 100;
     private static final int MAX_CHANGES = 1_024;
-    private static final long CHANGE_TIMEOUT_MS = 10_000;
+    private static final long CHANGE_TIMEOUT_MS = 2_500;
     private static final String BUSY = "too many changes of users are in progress; try again";
 
     /** Only the first is in flight, because even a small change writes the user with all its policies. */
@@ -190,7 +192,6 @@ public final class AccessFeature implements Feature {
         }
 
         void enqueue() {
-            responder.keepUntilReply();
             synchronized (changes) {
                 if (changes.size() >= MAX_CHANGES) {
                     throw new CommandException(ResponseCode.SYSTEM_BUSY, BUSY);
@@ -216,7 +217,10 @@ public final class AccessFeature implements Feature {
                     return request.reply(ResponseCode.SUCCESS, requested.summary());
                 });
             } catch (CommandException e) {
-                reply(request.reply(e.responseCode(), e.getMessage()));
+                // The users of a former leader may be stale.
+                Refusal deposed = proposals.notLeading();
+                Command refusal = request.reply(e.responseCode(), e.getMessage());
+                reply(deposed == null ? refusal : RefusalCodec.toResponse(request, deposed));
             } catch (RuntimeException e) {
                 LOG.error("a change of a user of ring {} has failed", ring, e);
                 reply(request.reply(ResponseCode.SYSTEM_ERROR, "internal error; see the log of the leader"));
@@ -226,15 +230,17 @@ public final class AccessFeature implements Feature {
         @Override
         public void reply(Command response) {
             QueuedChange next;
-            boolean isDone = !conflicted;
-            synchronized (changes) {
-                next = !isDone || changes.remove(this) ? changes.peek() : null;
-            }
-            if (next != null) {
-                runtime.workers().resume(new RemotingCall(next.request, next.responder), next);
-            }
-            if (isDone) {
-                responder.reply(response);
+            try {
+                if (!conflicted) {
+                    responder.reply(response);
+                }
+            } finally {
+                synchronized (changes) {
+                    next = conflicted || changes.remove(this) ? changes.peek() : null;
+                }
+                if (next != null) {
+                    runtime.workers().resume(new RemotingCall(next.request, next.responder), next);
+                }
             }
         }
 

@@ -150,7 +150,6 @@ class UserTableTest {
 
         replies.remove(0).response(ResponseCode.INVALID_PARAMETER);
         replies.forEach(reply -> reply.response(ResponseCode.SUCCESS));
-        assertTrue(replies.stream().allMatch(reply -> reply.kept));
     }
 
     @Test
@@ -158,12 +157,25 @@ class UserTableTest {
         List<Reply> late = new ArrayList<>();
         secured.ring.beforeNextProposal(() -> {
             late.add(createWithoutWorker("late"));
-            secured.ring.timer.advance(10_001);
+            secured.ring.timer.advance(2_501);
         });
 
         secured.user("shop");
 
         late.get(0).response(ResponseCode.SYSTEM_BUSY);
+    }
+
+    @Test
+    void aFormerLeaderDoesNotJudgeQueuedChanges() {
+        List<Reply> queued = new ArrayList<>();
+        secured.ring.beforeNextProposal(() -> {
+            queued.add(createWithoutWorker("root"));
+            secured.ring.stepDown();
+        });
+
+        createWithoutWorker("shop");
+
+        queued.get(0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     /** Calls the handler at once, as a second worker would. */
