@@ -38,19 +38,14 @@ final class Inbox implements PartialFramePool.Holder {
      * A connection that has occupied its loop for this long reads no further buffer in this pass. After twice as long
      * it decodes no further frame.
      */
-    private static final long SLICE_NANOS = 10_000_000;
+    static final long SLICE_NANOS = 10_000_000;
 
     private static final long NO_SLICE = Long.MIN_VALUE;
 
     /** The number of ticks that a large frame waits for memory. */
     private static final int MEMORY_WAIT_TICKS = 20;
 
-    /**
-     * While other frames wait for memory, a frame is refused if less than its size divided by this number arrives in
-     * each of {@link #SLOW_TICKS} ticks.
-     */
-    private static final int MIN_PROGRESS_DIVISOR = 20;
-
+    /** While other frames wait for memory, a frame is refused if it arrives slowly in this many ticks in a row. */
     private static final int SLOW_TICKS = 2;
 
     /** The number of ticks allowed for each {@link #SMALL_FRAME_BYTES} of a frame. */
@@ -76,7 +71,7 @@ final class Inbox implements PartialFramePool.Holder {
     /** The buffers that are read but not decoded, because a frame needs memory or the time slice is used up. */
     private final Queue<ByteBuf> unread = new ArrayDeque<>(1);
 
-    private final ArrivalRate arrivalRate = new ArrivalRate();
+    private final ArrivalRate arrivalRate;
     private final RequestWindow window = new RequestWindow();
     private SharedMemoryPool.@Nullable Waiter waiter;
     private long sliceBeganNanos = NO_SLICE;
@@ -86,6 +81,9 @@ final class Inbox implements PartialFramePool.Holder {
 
     /** The bytes that the incomplete frame has reserved in the server's request pool. */
     private long reservedBytes;
+
+    /** A complete large frame that waits in the {@link YieldQueue}, and keeps its reservation meanwhile. */
+    private @Nullable InboundFrame deferred;
 
     private long inFlightBytes;
     private boolean inPartialFramePool;
@@ -103,6 +101,7 @@ final class Inbox implements PartialFramePool.Holder {
         portBytes = context.memory().portBytes();
         partialFrames = context.memory().partialFramesOn(channel.eventLoop());
         decoder = new FrameDecoder(limits.client() ? Integer.MAX_VALUE : SMALL_FRAME_BYTES);
+        arrivalRate = new ArrivalRate(decoder);
     }
 
     FrameDecoder decoder() {
@@ -115,7 +114,7 @@ final class Inbox implements PartialFramePool.Holder {
             bytes.release();
             return;
         }
-        arrivalRate.bytes += bytes.readableBytes();
+        arrivalRate.add(bytes.readableBytes());
         unread.add(bytes);
         decode();
     }
@@ -129,7 +128,7 @@ final class Inbox implements PartialFramePool.Holder {
         if (limits.client() || sliceBeganNanos == NO_SLICE || shedding) {
             sliceBeganNanos = nowNanos;
         } else if (nowNanos - sliceBeganNanos > (unread.isEmpty() ? SLICE_NANOS : 2 * SLICE_NANOS)) {
-            yielded = yielded || context.memory().yieldedOn(channel.eventLoop()).add(this::resume);
+            yielded = yielded || yieldQueue().add(this::resume);
         }
     }
 
@@ -147,6 +146,9 @@ final class Inbox implements PartialFramePool.Holder {
     private void decode() {
         decoding = true;
         try {
+            if (deferred != null && !yielded) {
+                receiveLarge(deferred);
+            }
             for (ByteBuf in = unread.peek();
                     in != null && (!yielded || shedding) && ensureFrameMemory();
                     in = unread.peek()) {
@@ -155,7 +157,7 @@ final class Inbox implements PartialFramePool.Holder {
                     unread.remove().release();
                 }
                 if (frame != null) {
-                    receive(frame);
+                    receiveOrDefer(frame);
                 }
             }
             boolean unused = ensureFrameMemory();
@@ -201,6 +203,29 @@ final class Inbox implements PartialFramePool.Holder {
         reservedBytes = cost;
         arrivalRate.restart();
         decoder.grow();
+    }
+
+    /** A single large frame can take longer than a slice, so it waits behind the connections that have yielded. */
+    private void receiveOrDefer(InboundFrame frame) {
+        if (reservedBytes == 0 || shedding) {
+            receive(frame);
+        } else if (!yieldQueue().isEmpty() && yieldQueue().add(this::resume)) {
+            deferred = frame;
+            yielded = true;
+        } else {
+            receiveLarge(frame);
+        }
+    }
+
+    private void receiveLarge(InboundFrame frame) {
+        deferred = null;
+        long beganNanos = connection.nowNanos();
+        receive(frame);
+        yieldQueue().charge(connection.nowNanos() - beganNanos);
+    }
+
+    private YieldQueue yieldQueue() {
+        return context.memory().yieldedOn(channel.eventLoop());
     }
 
     private void receive(InboundFrame frame) {
@@ -349,15 +374,15 @@ final class Inbox implements PartialFramePool.Holder {
             return;
         }
         timer = connection.afterTicks(1, this::tick);
-        arrivalRate.tick();
-        if (arrivalRate.waitedTicks >= MEMORY_WAIT_TICKS) {
+        arrivalRate.tick(channel.config().isAutoRead());
+        if (arrivalRate.waitedTicks() >= MEMORY_WAIT_TICKS) {
             evict();
-        } else if (reservedBytes > 0 && arrivalRate.slowTicks >= SLOW_TICKS && requests.isContended()) {
+        } else if (reservedBytes > 0 && arrivalRate.slowTicks() >= SLOW_TICKS && requests.isContended()) {
             refusePartialFrame(
                     ServerLimit.SLOW_SENDER,
                     "[OVERLOAD]system busy: this request of " + decoder.announcedBytes()
                             + " bytes comes too slowly while others wait for its memory; send again");
-        } else if (arrivalRate.ticksSinceStep >= DEADLINE_TICKS) {
+        } else if (arrivalRate.ticksSinceStep() >= DEADLINE_TICKS) {
             connection.closeAtLimit(
                     ServerLimit.SLOW_SENDER,
                     "it has sent less than " + SMALL_FRAME_BYTES + " bytes of a frame in "
@@ -434,6 +459,7 @@ final class Inbox implements PartialFramePool.Holder {
 
     private void stop() {
         closed = true;
+        deferred = null;
         releaseFrame();
         decoder.end();
         unread.forEach(ByteBuf::release);
@@ -444,44 +470,6 @@ final class Inbox implements PartialFramePool.Holder {
         if (timer != null) {
             timer.cancel(false);
             timer = null;
-        }
-    }
-
-    /** The arrival rate of the incomplete frame. Time during which reading is paused does not count against it. */
-    private final class ArrivalRate {
-        private long bytes;
-        private long frame;
-        private long bytesAtTick;
-        private long bytesAtStep;
-        private int waitedTicks;
-        private int slowTicks;
-        private int ticksSinceStep;
-
-        void restart() {
-            frame = decoder.frames();
-            bytesAtTick = bytes;
-            bytesAtStep = bytes;
-            waitedTicks = 0;
-            slowTicks = 0;
-            ticksSinceStep = 0;
-        }
-
-        void tick() {
-            if (frame != decoder.frames()) {
-                restart();
-                return;
-            }
-            waitedTicks = decoder.needsMemory() ? waitedTicks + 1 : 0;
-            if (!channel.config().isAutoRead()) {
-                return;
-            }
-            slowTicks = bytes - bytesAtTick < decoder.announcedBytes() / MIN_PROGRESS_DIVISOR ? slowTicks + 1 : 0;
-            bytesAtTick = bytes;
-            ticksSinceStep++;
-            if (bytes - bytesAtStep >= SMALL_FRAME_BYTES) {
-                bytesAtStep = bytes;
-                ticksSinceStep = 0;
-            }
         }
     }
 }

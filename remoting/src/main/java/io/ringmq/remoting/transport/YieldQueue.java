@@ -14,6 +14,7 @@ public final class YieldQueue {
     private final EventLoop loop;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean scheduled;
+    private long chargedNanos;
 
     public YieldQueue(EventLoop loop) {
         this.loop = loop;
@@ -26,6 +27,18 @@ public final class YieldQueue {
         }
         waiting.add(resume);
         return true;
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Counts time against a slice that all connections share. When it is used up, the queue is occupied for a pass. */
+    void charge(long nanos) {
+        chargedNanos += nanos;
+        if (chargedNanos > Inbox.SLICE_NANOS && isEmpty() && add(() -> {})) {
+            chargedNanos = 0;
+        }
     }
 
     /**

@@ -128,6 +128,31 @@ class FloodsTest {
     }
 
     @Test
+    void manyConnectionsWithOneLargeRequestEachYieldTheEventLoop() {
+        List<RemotingClient> crowd = IntStream.range(0, 60)
+                .mapToObj(i -> new RemotingClient(ClientOptions.defaults(), handlers, clientLoops))
+                .toList();
+        try {
+            crowd.forEach(
+                    each -> each.invoke(address, request(ECHO), TIMEOUT_MS).join());
+            callAsBystander();
+            Command large = request(SLOW).withBody(new byte[Inbox.SMALL_FRAME_BYTES]);
+            List<CompletableFuture<Command>> slow = crowd.stream()
+                    .map(each -> each.invoke(address, large, TIMEOUT_MS))
+                    .toList();
+            int request = 0;
+            for (; slowlyServed.get() < slow.size(); request += slowlyServed.get() > 0 ? 1 : 0) {
+                callAsBystander();
+            }
+            assertTrue(request >= 10, "the bystander was served " + request + " times");
+            slow.forEach(response ->
+                    assertEquals(ResponseCode.SUCCESS, response.join().code()));
+        } finally {
+            crowd.forEach(RemotingClient::close);
+        }
+    }
+
+    @Test
     void fullRequestWindowDoesNotBlockIncomingResponses() {
         IntStream.range(0, FLOOD)
                 .mapToObj(i -> client.invoke(address, request(CALL_BACK), TIMEOUT_MS))
@@ -167,7 +192,7 @@ class FloodsTest {
     }
 
     private void serveSlowly(Command request, Responder responder) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(3));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(request.body().hasRemaining() ? 40 : 3));
         slowlyServed.incrementAndGet();
         succeed(request, responder);
     }
