@@ -13,6 +13,7 @@ import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.RequestHandler;
+import java.util.function.BooleanSupplier;
 
 /**
  * Implements request-reply messaging. A reply is delivered to the client that waits for it, whichever node of the
@@ -29,16 +30,19 @@ public final class ReplyFeature implements Feature {
             GroupMembers membership,
             MemberAddresses members,
             Throttle throttle,
+            BooleanSupplier isStopping,
             RingRuntime runtime) {
-        reply = TraceFields.withTraceFields(new ReplyHandler(
+        DelayedAcknowledgements acknowledgements = new DelayedAcknowledgements(
+                () -> identity.ringAddress() != null && isStopping.getAsBoolean(), runtime.timer());
+        reply = acknowledgements.releasing(TraceFields.withTraceFields(new ReplyHandler(
                 membership,
                 view,
                 new ClusterNodes(identity, runtime.nameservers(), runtime.peers(), runtime.monotonicClock())
                         .at(members)
                         .fanOut(),
                 throttle,
-                new ReplyHandler.Options(limits, identity.clientAddress(), runtime.clock())));
-        requesters = new RequesterTrackingWire(membership);
+                new ReplyHandler.Options(limits, identity.clientAddress(), runtime.clock()))));
+        requesters = new RequesterTrackingWire(membership, acknowledgements);
     }
 
     @Override

@@ -18,8 +18,10 @@ import io.ringmq.remoting.transport.Responder;
  */
 public final class RequesterTrackingWire {
     private final GroupMembers membership;
+    private final DelayedAcknowledgements acknowledgements;
 
-    public RequesterTrackingWire(GroupMembers membership) {
+    RequesterTrackingWire(GroupMembers membership, DelayedAcknowledgements acknowledgements) {
+        this.acknowledgements = acknowledgements;
         this.membership = membership;
     }
 
@@ -27,10 +29,11 @@ public final class RequesterTrackingWire {
     public RequestHandler trackingRequesters(RequestHandler send) {
         return (request, responder) -> {
             String properties = SendMessageHeader.properties(request);
-            if (properties.contains(PropertyNames.REPLY_TO_CLIENT)) {
-                recordRequester(request, properties, responder);
+            if (properties.contains(PropertyNames.REPLY_TO_CLIENT) && recordRequester(request, properties, responder)) {
+                acknowledgements.handle(request, responder, send);
+            } else {
+                send.handle(request, responder);
             }
-            send.handle(request, responder);
         };
     }
 
@@ -38,16 +41,20 @@ public final class RequesterTrackingWire {
      * Records the requester, unless the message did not come from it. That is so if another node forwarded it, if a
      * consumer sends it back for redelivery, or if a consumer resends a received message. Consumers add MIN_OFFSET to
      * pulled messages, and 1ST_POP_TIME to popped ones.
+     *
+     * @return whether the message came from the requester
      */
-    private void recordRequester(Command request, String properties, Responder responder) {
+    private boolean recordRequester(Command request, String properties, Responder responder) {
         SendMessageHeader header = SendMessageHeader.parse(request);
         String clientId = MessageProperties.find(properties, PropertyNames.REPLY_TO_CLIENT);
         boolean isForwarded = LeaderFields.isRelayed(request)
                 || TopicNames.isRetry(header.topic())
                 || MessageProperties.find(properties, PropertyNames.MIN_OFFSET) != null
                 || MessageProperties.find(properties, PropertyNames.FIRST_POP_TIME) != null;
-        if (clientId != null && !isForwarded) {
-            membership.recordRequester(new RemotingCall(request, responder), GroupWire.client(request, clientId));
+        if (clientId == null || isForwarded) {
+            return false;
         }
+        membership.recordRequester(new RemotingCall(request, responder), GroupWire.client(request, clientId));
+        return true;
     }
 }

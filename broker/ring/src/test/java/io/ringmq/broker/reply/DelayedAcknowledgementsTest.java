@@ -1,0 +1,67 @@
+package io.ringmq.broker.reply;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.twin.ManualTimer;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DelayedAcknowledgementsTest {
+    private final TestRing ring = TestRing.behindOneAddress(10_911, new ManualTimer(1_700_000_000_000L));
+
+    @BeforeEach
+    void connect() {
+        ring.createTopic("t", 1);
+        ring.connection.client = push -> CompletableFuture.completedFuture(push.reply(ResponseCode.SUCCESS, null));
+    }
+
+    @AfterEach
+    void close() {
+        ring.close();
+    }
+
+    private static String properties(String id) {
+        return "CORRELATION_ID\1" + id + "\2REPLY_TO_CLIENT\1c1\2";
+    }
+
+    @Test
+    void stoppingNodeAcknowledgesARequestAfterItsReplyOrATimeout() {
+        ring.ring().departure().begin();
+        Reply replied = ring.send("t", "question", properties("a"));
+        Reply ignored = ring.send("t", "question", properties("b"));
+        replied.assertPending();
+
+        ring.handle(RequestCode.SEND_REPLY_MESSAGE, TestRing.sendHeader("DefaultCluster_REPLY_TOPIC", properties("a")))
+                .response(ResponseCode.SUCCESS);
+        replied.response(ResponseCode.SUCCESS);
+        ignored.assertPending();
+
+        ring.timer.advance(DelayedAcknowledgements.MAX_DELAY_MS);
+        ignored.response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void refusalsOrdinaryMessagesAndTheSdkAreNotDelayed() {
+        ring.ring().departure().begin();
+        ring.send("t", "news", "").response(ResponseCode.SUCCESS);
+        Command request = Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", properties("a")));
+        ring.handle(LeaderFields.redirectable(request), ring.connection).response(ResponseCode.SUCCESS);
+        ring.send("t", "x".repeat(TestRing.MAX_BODY_BYTES + 1), properties("b")).response(ResponseCode.MESSAGE_ILLEGAL);
+    }
+
+    @Test
+    void nothingIsDelayedBeforeTheStopOrWithoutABalancer() {
+        ring.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
+        try (TestRing direct = new TestRing()) {
+            direct.createTopic("t", 1);
+            direct.ring().departure().begin();
+            direct.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
+        }
+    }
+}
