@@ -205,11 +205,11 @@ final class Inbox implements PartialFramePool.Holder {
         decoder.grow();
     }
 
-    /** A single large frame can take longer than a slice, so it waits behind the connections that have yielded. */
+    /** A single large frame can take longer than a slice, so it waits if others have used up the shared slice. */
     private void receiveOrDefer(InboundFrame frame) {
         if (reservedBytes == 0 || shedding) {
             receive(frame);
-        } else if (!yieldQueue().isEmpty() && yieldQueue().add(this::resume)) {
+        } else if (yieldQueue().isSpent() && yieldQueue().add(this::resume)) {
             deferred = frame;
             yielded = true;
         } else {

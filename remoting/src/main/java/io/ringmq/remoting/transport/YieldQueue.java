@@ -29,15 +29,15 @@ public final class YieldQueue {
         return true;
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
+    boolean isSpent() {
+        return chargedNanos > Inbox.SLICE_NANOS;
     }
 
-    /** Counts time against a slice that all connections share. When it is used up, the queue is occupied for a pass. */
+    /** Counts time against a slice that all connections share. The next resumption begins a new slice. */
     void charge(long nanos) {
         chargedNanos += nanos;
-        if (chargedNanos > Inbox.SLICE_NANOS && isEmpty() && add(() -> {})) {
-            chargedNanos = 0;
+        if (isSpent() && waiting.isEmpty()) {
+            add(() -> {});
         }
     }
 
@@ -58,6 +58,7 @@ public final class YieldQueue {
     }
 
     private void resumeFirst() {
+        chargedNanos = 0;
         try {
             waiting.remove().run();
         } finally {

@@ -153,6 +153,29 @@ class FloodsTest {
     }
 
     @Test
+    void cheapLargeRequestsDoNotWaitForARoundOfAllBusyConnections() {
+        List<RemotingClient> busy = IntStream.range(0, 8)
+                .mapToObj(i -> new RemotingClient(ClientOptions.defaults(), handlers, clientLoops))
+                .toList();
+        try {
+            client.invoke(address, request(ECHO), TIMEOUT_MS).join();
+            List<CompletableFuture<Command>> slow = busy.stream()
+                    .flatMap(each ->
+                            IntStream.range(0, 150).mapToObj(i -> each.invoke(address, request(SLOW), TIMEOUT_MS)))
+                    .toList();
+            slow.get(0).join();
+            Command large = request(ECHO).withBody(new byte[Inbox.SMALL_FRAME_BYTES]);
+            IntStream.range(0, 40)
+                    .mapToObj(i -> client.invoke(address, large, TIMEOUT_MS))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertTrue(slowlyServed.get() < slow.size(), "the large requests waited for the end of the flood");
+        } finally {
+            busy.forEach(RemotingClient::close);
+        }
+    }
+
+    @Test
     void fullRequestWindowDoesNotBlockIncomingResponses() {
         IntStream.range(0, FLOOD)
                 .mapToObj(i -> client.invoke(address, request(CALL_BACK), TIMEOUT_MS))
