@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the acknowledgement of a request message until its reply, while a load balancer is about to cut this node's
  * connections. A stock requester that has the acknowledgement does not reconnect, so its reply would be lost. Without
- * the acknowledgement, it sends the request again to another node. It waits only for the reply, and so does not notice
- * the delay. Thread-safe.
+ * the acknowledgement, the Java client sends the request again to another node. It waits only for the reply, and so does
+ * not notice the delay. Thread-safe.
  */
 final class DelayedAcknowledgements {
     static final long MAX_DELAY_MS = 1_000;
@@ -55,15 +55,18 @@ final class DelayedAcknowledgements {
         }
     }
 
-    /** Wraps the handler of replies, so that each reply is followed by the acknowledgement of its request. */
+    /**
+     * Wraps the handler of replies, so that the acknowledgement of a request directly precedes its reply. In the opposite
+     * order, the stock client would pass the reply to an asynchronous requester twice.
+     */
     RequestHandler releasing(RequestHandler replies) {
         return (reply, responder) -> {
-            replies.handle(reply, responder);
             String id = waiting.isEmpty() ? null : correlationId(reply);
             DelayingResponder delayed = id == null ? null : waiting.get(id);
             if (delayed != null) {
                 delayed.release();
             }
+            replies.handle(reply, responder);
         };
     }
 

@@ -16,9 +16,8 @@ class DelayedAcknowledgementsTest {
     private final TestRing ring = TestRing.behindOneAddress(10_911, new ManualTimer(1_700_000_000_000L));
 
     @BeforeEach
-    void connect() {
+    void createTopic() {
         ring.createTopic("t", 1);
-        ring.connection.client = push -> CompletableFuture.completedFuture(push.reply(ResponseCode.SUCCESS, null));
     }
 
     @AfterEach
@@ -31,15 +30,18 @@ class DelayedAcknowledgementsTest {
     }
 
     @Test
-    void stoppingNodeAcknowledgesARequestAfterItsReplyOrATimeout() {
+    void stoppingNodeAcknowledgesARequestJustBeforeItsReplyOrAfterATimeout() {
         ring.ring().departure().begin();
         Reply replied = ring.send("t", "question", properties("a"));
         Reply ignored = ring.send("t", "question", properties("b"));
         replied.assertPending();
+        ring.connection.client = push -> {
+            replied.response(ResponseCode.SUCCESS);
+            return CompletableFuture.completedFuture(push.reply(ResponseCode.SUCCESS, null));
+        };
 
         ring.handle(RequestCode.SEND_REPLY_MESSAGE, TestRing.sendHeader("DefaultCluster_REPLY_TOPIC", properties("a")))
                 .response(ResponseCode.SUCCESS);
-        replied.response(ResponseCode.SUCCESS);
         ignored.assertPending();
 
         ring.timer.advance(DelayedAcknowledgements.MAX_DELAY_MS);
