@@ -2,6 +2,7 @@ package io.ringmq.client.consumer;
 
 import io.ringmq.client.consumer.ConsumerContext.BufferShare;
 import io.ringmq.client.consumer.OffsetTracker.PulledMessages;
+import io.ringmq.client.route.ClientException;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.message.MalformedMessageException;
@@ -169,9 +170,8 @@ final class QueueReader implements QueueDelivery.ProgressListener {
         }
         long offset = tracker.committable();
         int movesBefore = moves;
-        // A restore or a reset may move the reader back while the commit is retried.
         return context.requests()
-                .commit(queue, () -> Math.min(offset, tracker.committable()))
+                .commit(queue, () -> offsetForAttempt(offset, tracker))
                 .handleAsync(
                         (response, failure) -> {
                             if (failure != null) {
@@ -182,6 +182,14 @@ final class QueueReader implements QueueDelivery.ProgressListener {
                             return null;
                         },
                         context.thread());
+    }
+
+    /** While a commit is retried, a restore or a reset may move the reader back, and the queue may get a new reader. */
+    private long offsetForAttempt(long offset, OffsetTracker tracker) {
+        if (!lease.isHeld()) {
+            throw new ClientException("this member no longer holds the queue's lock", null);
+        }
+        return Math.min(offset, tracker.committable());
     }
 
     private void started(@Nullable Long offset, @Nullable Throwable failure) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -255,6 +256,39 @@ class OrderedConsumerTest extends ConsumerFixture {
         long offset = retried.get();
         release.countDown();
         assertEquals(0, offset);
+    }
+
+    @Test
+    void commitIsNotRetriedAfterItsLockIsLost() throws Exception {
+        CompletableFuture<Runnable> refusal = new CompletableFuture<>();
+        AtomicInteger attempts = new AtomicInteger();
+        broker.node().on(RequestCode.UPDATE_CONSUMER_OFFSET, (request, responder) -> {
+            if (UpdateConsumerOffsetHeader.parse(request).offset() == 1 && attempts.incrementAndGet() == 1) {
+                refusal.complete(() -> responder.reply(request.reply(ResponseCode.SERVICE_NOT_AVAILABLE, null)));
+            } else {
+                responder.reply(request.reply(ResponseCode.SUCCESS, null));
+            }
+        });
+        store("a");
+        open(ordered()
+                .listener(message -> {
+                    take(message);
+                    if (refusal.isDone()) {
+                        release.await();
+                    }
+                    return ConsumeOutcome.CONSUMED;
+                })
+                .start());
+        Runnable refuse = refusal.get();
+        epoch.set(9);
+        uptimeMs.addAndGet(RingLocks.RENEW_MS);
+        assertEquals(List.of("a0", "a0"), next(2));
+
+        refuse.run();
+        assertNull(received.poll(500, TimeUnit.MILLISECONDS));
+        int sent = attempts.get();
+        release.countDown();
+        assertEquals(1, sent);
     }
 
     @Test
