@@ -1,6 +1,7 @@
 package io.ringmq.simulation.fault;
 
 import io.ringmq.broker.ring.Ring;
+import io.ringmq.raft.RaftPeer;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.cluster.Node;
 import io.ringmq.simulation.cluster.Replica;
@@ -8,6 +9,7 @@ import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.model.ClockModel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,8 @@ public final class ClockSampler {
             model.leaderChanged(ring.name, nowMs);
             return;
         }
-        if (elected != null && !elected.resources.hasReserve()) {
-            // What is due waits for space, as it would for a leader.
+        if (elected != null && (!elected.resources.hasReserve() || !reachesMajority(ring, elected))) {
+            // What is due waits for space and for a majority, as it would for a leader.
             model.leaderChanged(ring.name, nowMs);
         }
         for (Replica replica : ring.replicas) {
@@ -89,6 +91,16 @@ public final class ClockSampler {
                 model.electedAfterRestart(nowMs);
             }
         }
+    }
+
+    private boolean reachesMajority(SimulatedRing ring, Replica leader) {
+        List<RaftPeer> voters = ring.raft.members().voters();
+        long reached = ring.replicas.stream()
+                .filter(replica -> voters.contains(replica.peer) && replica.ring() != null)
+                .filter(replica ->
+                        replica.equals(leader) || cluster.network.reaches(leader.node.name, replica.node.name))
+                .count();
+        return reached > voters.size() / 2;
     }
 
     private boolean hasReturnedWithFastClock(Replica replica, long nowMs) {

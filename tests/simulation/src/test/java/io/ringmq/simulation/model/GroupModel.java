@@ -215,12 +215,12 @@ public final class GroupModel implements Restores.Listener {
         return found;
     }
 
-    /** Returns whether a restore may have undone a rewind between two calls. */
+    /** Returns whether a restore may have undone a rewind. The member consumes its buffer until it learns of that. */
     private boolean mayHaveLostRewind(Group group, OrderedCall before, OrderedCall call) {
         return group.resets.stream().anyMatch(reset -> reset.maybeLost && reset.queue.equals(call.queue))
                 && restores.stream()
                         .anyMatch(restore -> restore.ring().equals(call.queue.ring())
-                                && before.atMs <= restore.restoreMs()
+                                && (before.atMs <= restore.restoreMs() || hasLostItsLock(group, before))
                                 && restore.restoreMs() <= call.atMs);
     }
 
