@@ -2,6 +2,7 @@ package io.ringmq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,9 @@ class DeterministicJvmTest {
                 List.copyOf(catalog.workloads().keySet()),
                 List.copyOf(catalog.faults().keySet()),
                 50);
-        return PREFIX + Simulation.run(plan, catalog).trace().digest() + " " + orders();
+        Result result = Simulation.run(plan, catalog);
+        assertNull(result.failure());
+        return PREFIX + result.trace().digest() + " " + orders();
     }
 
     /** Returns orders that differ between ordinary JVMs, whether or not a trace depends on one. */

@@ -57,6 +57,9 @@ final class Options {
         if (number("jobs", 1) < 1 || number("steps", 0) < 0) {
             throw new IllegalArgumentException("--jobs must be at least 1, and --steps at least 0");
         }
+        if (has("frames") && !has("seed")) {
+            throw new IllegalArgumentException("--frames needs --seed");
+        }
         requireKnown("workloads", catalog.workloads().keySet());
         requireKnown("faults", catalog.faults().keySet());
         Set<String> both = new TreeSet<>(catalog.workloads().keySet());

@@ -94,7 +94,8 @@ class ReachTest {
             }
         }
         for (int i = 0; i < SEEDS_PER_ROUND && !unusedFaults.isEmpty(); i++) {
-            run(new Plan(random.nextInt(1 << 30), List.of("commits"), List.copyOf(unusedFaults), Plan.STEPS));
+            run(new Plan(
+                    random.nextInt(1 << 30), List.of("commits", "retries"), List.copyOf(unusedFaults), Plan.STEPS));
         }
     }
 

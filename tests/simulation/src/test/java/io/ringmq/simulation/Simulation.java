@@ -6,6 +6,7 @@ import io.ringmq.simulation.check.ReplicasEqual;
 import io.ringmq.simulation.cluster.ClusterSettings;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.Trace;
+import io.ringmq.simulation.model.Model;
 import io.ringmq.simulation.model.Models;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -116,6 +117,10 @@ public final class Simulation {
 
     /** Returns this run's only model of a class, which needs a public constructor without parameters. */
     public <M> M model(Class<M> type) {
+        if (Model.class.isAssignableFrom(type)) {
+            throw new IllegalArgumentException(
+                    "no check would see this " + type.getSimpleName() + "; add it to Models");
+        }
         return shared(type, simulation -> {
             try {
                 return type.getConstructor().newInstance();

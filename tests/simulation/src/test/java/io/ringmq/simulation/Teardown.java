@@ -16,6 +16,7 @@ import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.fault.LiveSettings;
+import io.ringmq.simulation.model.Recount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,9 +33,6 @@ final class Teardown {
     private static final long EVERY_MS = 3_000;
 
     private static final long DEPARTURE_EVERY_MS = 200;
-
-    /** The budgets of what belongs to the connections of clients. */
-    private static final Set<String> MEMBERS = Set.of("consumers", "producers");
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
@@ -69,7 +67,7 @@ final class Teardown {
                 .flatMap(ring -> ring.replicas.stream())
                 .flatMap(replica -> Stream.ofNullable(replica.ring())
                         .flatMap(running -> running.budgets().all().stream())
-                        .filter(budget -> MEMBERS.contains(budget.name()) && budget.usedBytes() != 0)
+                        .filter(budget -> Recount.TRANSIENT.contains(budget.name()) && budget.usedBytes() != 0)
                         .map(budget -> replica + " has " + budget.usedBytes() + " bytes of " + budget.name()))
                 .findFirst();
     }

@@ -17,6 +17,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,7 +37,7 @@ class LostTopicTest {
         ring.propose(
                 RingHistory.RaiseIncarnation.after(0, ring.timer.millis(), true).toRecord());
         ring.timer.advance(700_000);
-        heartbeat("lost");
+        heartbeat(MessageModel.CLUSTERING);
         ring.createTopic(topic, 1);
         for (int i = 0; i < 3; i++) {
             ring.send(topic, "new", "").response(ResponseCode.SUCCESS);
@@ -47,12 +48,26 @@ class LostTopicTest {
         ring.pull(TestRing.pullHeader(topic, 0, "*")).response(ResponseCode.SUCCESS);
     }
 
-    private void heartbeat(String topic) {
-        SubscriptionBody all = new SubscriptionBody(topic, "*", "TAG", List.of(), List.of(), 1, false);
+    @Test
+    void broadcastingConsumerKeepsItsPositionAfterItsHeartbeat() {
+        ring.propose(RingHistory.RaiseIncarnation.after(0, ring.timer.millis() + 1, true)
+                .toRecord());
+        ring.createTopic("lost", 1);
+        for (int i = 0; i < 3; i++) {
+            ring.send("lost", "new", "").response(ResponseCode.SUCCESS);
+        }
+
+        ring.pull(TestRing.pullHeader("lost", 2, "*")).response(ResponseCode.PULL_OFFSET_MOVED);
+        heartbeat(MessageModel.BROADCASTING);
+        ring.pull(TestRing.pullHeader("lost", 2, "*")).response(ResponseCode.SUCCESS);
+    }
+
+    private void heartbeat(MessageModel model) {
+        SubscriptionBody all = new SubscriptionBody("lost", "*", "TAG", List.of(), List.of(), 1, false);
         ConsumerData consumer = new ConsumerData(
                 "cg",
                 ConsumeType.CONSUME_PASSIVELY,
-                MessageModel.CLUSTERING,
+                model,
                 ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
                 List.of(all),
                 false);

@@ -10,6 +10,7 @@ import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.model.ClockModel;
+import io.ringmq.simulation.model.Deletions;
 import io.ringmq.simulation.model.Moment;
 import io.ringmq.simulation.model.Restores;
 import java.time.Duration;
@@ -63,6 +64,10 @@ public final class ManagedTopic implements Restores.Listener {
     private boolean writable = true;
     private @Nullable Boolean deduplicates;
     private boolean acting;
+
+    /** Whether the operator has ever requested a deletion, or restored a ring, which may lack the topic. */
+    private boolean mayVanish;
+
     private int failures;
     private long moments;
     private Moment backup;
@@ -97,6 +102,16 @@ public final class ManagedTopic implements Restores.Listener {
                 kind != Kind.TABLE && rings.size() < cluster.rings.size();
         allRings.forEach(each -> TopicMonitor.of(simulation, name, each).id());
         simulation.model(Restores.class).onRestore(this);
+        simulation
+                .model(Deletions.class)
+                .onDeletion(
+                        name,
+                        deletion -> cluster.scheduler.execute(() -> {
+                            if (!mayVanish) {
+                                throw new AssertionError(
+                                        deletion.ring() + " has lost " + name + ", which nobody deleted");
+                            }
+                        }));
         simulation.model(All.class).topics.add(this);
         keepAsIntended();
         return this;
@@ -211,6 +226,7 @@ public final class ManagedTopic implements Restores.Listener {
 
     @Override
     public void restored(Restores.Restore restore) {
+        mayVanish = true;
         if (restore.ring().equals(ring.name)) {
             Moment.Restore added =
                     new Moment.Restore(backup.order(), backup.generation(), moments++, monitor.generation());
@@ -308,6 +324,7 @@ public final class ManagedTopic implements Restores.Listener {
     }
 
     private void delete(Admin admin) {
+        mayVanish = true;
         boolean unused = kind == Kind.TABLE
                 ? admin.tables().delete(name)
                 : admin.topics().delete(name);

@@ -28,10 +28,14 @@ public final class Recount {
             "half messages",
             "timed messages",
             "rows",
+            "archive index",
             "users",
             "quotas",
             "idempotent producers",
             "remembered sends");
+
+    /** The budgets of what belongs to clients and their requests. They must be empty once the clients have stopped. */
+    public static final Set<String> TRANSIENT = Set.of("consumers", "producers", "pending keys");
 
     /** The size of a row of the table of remembered sends. */
     public static final long SEND_BYTES = 72;
@@ -59,6 +63,7 @@ public final class Recount {
         countPops();
         countWaiting();
         countRows();
+        countArchive();
         countUsers();
         countProducers();
         countRememberedSends();
@@ -188,6 +193,14 @@ public final class Recount {
         }
     }
 
+    /** Each stored block is charged, and an expired one until its pack expires. A topic stores the numbers of its first and last. */
+    private void countArchive() {
+        long inPacks = state.of("ARCHIVE", 'T').stream()
+                .mapToLong(topic -> topic.value().getLong(49) - topic.value().getLong(33))
+                .sum();
+        add("archive index", 64 * Math.max(inPacks, state.of("ARCHIVE", 'B').size()));
+    }
+
     private void countUsers() {
         for (Entry user : state.of("META", 'u')) {
             if (user.name().startsWith("user/")) {
@@ -281,6 +294,9 @@ public final class Recount {
      */
     public List<String> differences(Map<String, Long> figures, boolean settled) {
         List<String> found = new ArrayList<>();
+        figures.keySet().stream()
+                .filter(budget -> !BUDGETS.contains(budget) && !TRANSIENT.contains(budget))
+                .forEach(budget -> found.add("the budget " + budget + " has no recount"));
         for (String budget : BUDGETS) {
             if (!countsTimers && budget.equals("timed messages")) {
                 continue;
