@@ -123,11 +123,12 @@ final class PullProgress {
     /**
      * Completes a reset on the leader, after which the consumer's commits take effect again. A step or a commit may
      * precede this record in the log, so the offset is stored only if the group is still at the reset offset.
+     * Buffered commits go first, because those of the old position would otherwise undo the reset.
      */
     void end(OffsetCommit reset, Outcome<?> pull, Runnable then) {
         OffsetCondition unchanged =
                 new OffsetCondition(reset.group(), reset.topic(), reset.queueId(), reset.offset(), reset.offset(), 0);
-        proposals.propose(List.of(Records.condition(unchanged)), new Outcome<>() {
+        Outcome<List<ApplyResult>> ended = new Outcome<>() {
             @Override
             public void done(List<ApplyResult> results) {
                 // Below feature level 4, the next reset has the same epoch.
@@ -146,7 +147,9 @@ final class PullProgress {
                 pull.refused(
                         new Refusal(Reason.BUSY, "the reset of this group's offset cannot be completed now: " + why));
             }
-        });
+        };
+        Runnable propose = () -> proposals.propose(List.of(Records.condition(unchanged)), ended);
+        commits.settled(reset.group(), reset.topic(), reset.queueId(), propose, () -> ended.unknown("commits wait"));
     }
 
     /** Returns the pending reset in the queue of a pull, or null. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests a commit that waits at a follower while the leader sends its consumer back to the first message. */
+/** Tests a commit that waits at a node while the leader sends its consumer back to the first message. */
 class LateCommitTest {
     private static final int MESSAGES = 6;
     private static final long OLD_POSITION = 4;
@@ -92,6 +92,19 @@ class LateCommitTest {
 
         leader.handle(relayedCommit()).response(ResponseCode.SUCCESS);
         assertEquals(OLD_POSITION, leader.view().committedOffset("cg", "t", 0));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void commitThatTheLeaderStillBuffersWhenTheConsumerGoesBackIsIgnored(Change change) {
+        change.applyTo(leader);
+        UpdateConsumerOffsetHeader header = new UpdateConsumerOffsetHeader("cg", "t", 0, OLD_POSITION);
+        leader.handle(
+                Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header).oneway());
+
+        readFromTheStart(leader);
+        leader.timer.advance(100);
+        assertEquals(0, Math.max(0, leader.view().committedOffset("cg", "t", 0)));
     }
 
     private void assertIgnored(Command relayed) {
