@@ -39,8 +39,8 @@ final class TopicRecords {
     private TopicRecords() {}
 
     /**
-     * Returns the offset resets for a new topic. Groups that consumed from an earlier topic of the same name are reset
-     * to the first message of each queue. Otherwise, consumers that are still running would keep their old offsets and
+     * Returns the offset resets for new queues. Groups that may have consumed from an earlier topic of the same name
+     * are reset to the first message of each. Otherwise, consumers that are still running would keep their offsets and
      * skip that many new messages. As with any reset, their commits are ignored until they have seen it.
      *
      * @param subscribers returns the connected groups that subscribe to a topic
@@ -52,9 +52,12 @@ final class TopicRecords {
             Function<String, Set<String>> subscribers,
             BiFunction<String, List<OffsetCommit>, ByteCost> costs) {
         List<ProposedRecord> records = new ArrayList<>();
-        if (catalog.topic(config.name()) == null && config.queues() > 0) {
+        int[] added = IntStream.range(0, config.queues())
+                .filter(queueId -> !catalog.hasQueue(config.name(), queueId))
+                .toArray();
+        if (added.length > 0 && (catalog.topic(config.name()) == null || catalog.mayHaveBeenDeleted(config.name()))) {
             List<String> consumers = formerConsumers(catalog, config.name(), subscribers);
-            int maxGroups = MAX_RESETS / config.queues();
+            int maxGroups = MAX_RESETS / added.length;
             if (consumers.size() > maxGroups) {
                 LOG.warn(
                         "topic {} is recreated, and {} groups consumed from it: only the first {} are reset to its first"
@@ -63,7 +66,9 @@ final class TopicRecords {
                         consumers.size(),
                         maxGroups);
             }
-            consumers.stream().limit(maxGroups).forEach(group -> records.addAll(resetToStart(group, config, costs)));
+            consumers.stream()
+                    .limit(maxGroups)
+                    .forEach(group -> records.addAll(resetToStart(group, config.name(), added, costs)));
         }
         return records;
     }
@@ -72,24 +77,25 @@ final class TopicRecords {
     private static List<String> formerConsumers(
             SharedState state, String topic, Function<String, Set<String>> subscribers) {
         Set<String> running = state.mayHaveBeenDeleted(topic) ? subscribers.apply(topic) : Set.of();
-        return Stream.concat(
-                        state.formerConsumers(topic).stream(),
-                        running.stream().filter(group -> GroupNames.reasonProgressReadOnly(group) == null))
+        Stream<String> known = state.topic(topic) == null
+                ? state.formerConsumers(topic).stream()
+                : state.groupsConsuming(topic).stream().sorted();
+        return Stream.concat(known, running.stream().filter(group -> GroupNames.reasonProgressReadOnly(group) == null))
                 .distinct()
                 .toList();
     }
 
     /**
-     * Returns the records that reset a group to the start, provided that it has no progress yet. Of two concurrent
-     * creations of the topic, the second thus changes nothing.
+     * Returns the records that reset a group to the start of some queues, provided that it has no offset in the last.
+     * Of two concurrent creations of the queues, the second thus changes nothing.
      */
     private static List<ProposedRecord> resetToStart(
-            String group, TopicConfig topic, BiFunction<String, List<OffsetCommit>, ByteCost> costs) {
-        List<OffsetCommit> first = IntStream.range(0, topic.queues())
-                .mapToObj(queueId -> new OffsetCommit(group, topic.name(), queueId, 0))
+            String group, String topic, int[] queueIds, BiFunction<String, List<OffsetCommit>, ByteCost> costs) {
+        List<OffsetCommit> first = Arrays.stream(queueIds)
+                .mapToObj(queueId -> new OffsetCommit(group, topic, queueId, 0))
                 .toList();
         return List.of(
-                Records.condition(new OffsetCondition(group, topic.name(), 0, -1, 0, 1)),
+                Records.condition(new OffsetCondition(group, topic, queueIds[queueIds.length - 1], -1, 0, 1)),
                 costs.apply(group, first).attachTo(Records.resetOffsets(first)));
     }
 

@@ -113,6 +113,43 @@ class RecreatedTopicTest {
     }
 
     @Test
+    void queueThatReturnsLaterThanItsTopicIsReadFromTheStart() {
+        delete("t");
+        ring.createTopic("t", 1);
+        send("t", 3);
+        assertNothingIsSkipped("t", 3);
+
+        ring.createTopic("t", 2);
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 1, OLD_MESSAGES))));
+
+        assertEquals(0, ring.view().pendingReset("cg", "t", 1));
+        assertEquals(3, ring.view().committedOffset("cg", "t", 0));
+    }
+
+    @Test
+    void queueThatKeptItsMessagesKeepsItsOffsets() {
+        delete("t");
+        ring.createTopic("t", 2);
+        ring.handle(Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", 1, ""))
+                        .withBody(new byte[1]))
+                .response(ResponseCode.SUCCESS);
+        ring.propose(
+                Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 1, 0), new OffsetCommit("cg", "t", 1, 1))));
+
+        ring.createTopic("t", 1);
+        ring.createTopic("t", 3);
+
+        assertEquals(1, ring.view().committedOffset("cg", "t", 1));
+        assertEquals(0, ring.view().pendingReset("cg", "t", 2));
+    }
+
+    @Test
+    void firstTopicOfItsNameGrowsWithoutAReset() {
+        ring.createTopic("t", 3);
+        assertEquals(-1, ring.view().pendingReset("cg", "t", 2));
+    }
+
+    @Test
     void topicRecreatedByAProducerIsReadFromItsFirstMessage() {
         delete("t");
         send("t", OLD_MESSAGES + 3);
