@@ -33,13 +33,10 @@ public final class RestoredPositions {
     private final Clock ringClock;
     private final Predicate<String> isBroadcasting;
 
-    /** The restored end of each queue, least recently used first. */
-    private final Map<Queue, Long> ends = new LinkedHashMap<>(16, 0.75f, true);
-
     /** The offset that each unconfirmed group may have reached since the restore, least recently used first. */
     private final Map<Key, Long> limits = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Queue(long restoreOffset, int topicId, int queueId) {}
+    private record Queue(long restoreOffset, int topicId, int queueId, long end) {}
 
     /** The key of what a group was served, or of the start that it may choose. */
     private record Key(String group, Queue queue, boolean isChoice) {
@@ -67,17 +64,18 @@ public final class RestoredPositions {
     /** Returns whether a position may be from before the restore. Called on the leader. */
     public boolean isStale(String group, String topic, int queueId, long offset) {
         Key key = unconfirmed(group, topic, queueId);
+        // A commit of deleted messages skips nothing, but beyond the restored end it would confirm the group.
         return key != null
-                && offset > Math.max(initialLimit(key, topic), limit(key))
-                && (state.committedOffset(group, topic, queueId) >= 0 || offset > limit(key.choice()))
-                && offset > state.minOffset(topic, queueId);
+                && offset > (offset > state.minOffset(topic, queueId) ? initialLimit(key, topic) : key.queue.end)
+                && offset > limit(key)
+                && (state.committedOffset(group, topic, queueId) >= 0 || offset > limit(key.choice()));
     }
 
     /** Records that a consumer of the group may have reached an offset since the restore. */
     public void reached(String group, String topic, int queueId, long offset) {
         Key key = unconfirmed(group, topic, queueId);
         if (key != null && offset > initialLimit(key, topic)) {
-            raise(limits, key, offset);
+            raise(key, offset);
         }
     }
 
@@ -85,7 +83,7 @@ public final class RestoredPositions {
     void allowAnyStart(String group, String topic, int queueId) {
         Key key = unconfirmed(group, topic, queueId);
         if (key != null) {
-            raise(limits, key.choice(), Long.MAX_VALUE);
+            raise(key.choice(), Long.MAX_VALUE);
         }
     }
 
@@ -102,16 +100,9 @@ public final class RestoredPositions {
                 || isBroadcasting.test(group)) {
             return null;
         }
-        Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId);
-        Long end = knownEnd(queue);
-        if (end == null) {
-            end = raise(ends, queue, state.firstFrom(topicName, queueId, restore.physicalOffset()));
-        }
+        long end = state.history().endAt(restore, topic.id(), queueId);
+        Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId, end);
         return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, false);
-    }
-
-    private synchronized @Nullable Long knownEnd(Queue queue) {
-        return ends.get(queue);
     }
 
     /** Returns the highest position that is valid before the leader has served the group. */
@@ -123,12 +114,10 @@ public final class RestoredPositions {
         return limits.getOrDefault(key, 0L);
     }
 
-    /** Raises an entry to at least an offset, and returns its value. */
-    private synchronized <K> long raise(Map<K, Long> offsets, K key, long offset) {
-        long raised = offsets.merge(key, offset, Math::max);
-        if (offsets.size() > MAX_QUEUES) {
-            offsets.remove(offsets.keySet().iterator().next());
+    private synchronized void raise(Key key, long offset) {
+        limits.merge(key, offset, Math::max);
+        if (limits.size() > MAX_QUEUES) {
+            limits.remove(limits.keySet().iterator().next());
         }
-        return raised;
     }
 }

@@ -107,7 +107,8 @@ final class PullProgress {
 
     /** Returns whether the offset of a pull may be from before a restore. Called on the leader. */
     boolean isStale(PullRequest pull) {
-        return commits.restored().isStale(pull.group(), pull.topic(), pull.queueId(), pull.offset());
+        return commits.restored().isStale(pull.group(), pull.topic(), pull.queueId(), pull.offset())
+                && pull.offset() > offsets.minOffset(pull.topic(), pull.queueId());
     }
 
     /** Records the offset at which the consumer of a pull may continue. */

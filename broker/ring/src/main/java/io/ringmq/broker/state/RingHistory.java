@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *  key                     value
  *  "lastRestore"           the physical offset of its record 8, its ring time 8
  *  "lastVersions/" ...     the high-water marks of deleted tables
+ *  "ends/" topic "/" queue the end of the queue at the last restore 8, by decimal ids; absent if it was unused
  *  "versions/" topic id 4  the table's versions; absent if they are plain
  * </pre>
  *
@@ -172,6 +173,16 @@ public final class RingHistory implements StatePart {
         return lastRestore;
     }
 
+    /** Returns where a queue ended at a restore, or the highest offset until the store has that. Thread-safe. */
+    public long endAt(Restore restore, int topicId, int queueId) {
+        boolean isStored = StateKeys.number(store, LAST_RESTORE) == restore.physicalOffset;
+        return isStored ? StateKeys.number(store, endKey(topicId, queueId)) : Long.MAX_VALUE;
+    }
+
+    private static byte[] endKey(int topicId, int queueId) {
+        return StateKeys.name("ends/" + topicId + "/" + queueId);
+    }
+
     /** Sets the listener that the apply thread calls after each restore. */
     public void onRestore(Runnable listener) {
         restoreListener = listener;
@@ -212,8 +223,11 @@ public final class RingHistory implements StatePart {
         // Versions that came from another ring may be ahead of this ring's clock.
         lastVersions.raiseFrom(batch, restoredAt, last -> RaiseIncarnation.above(last, restoredAt));
         shared.catalog().forEachTopic(topic -> {
+            for (int queueId : topic.usedQueues()) {
+                batch.put(Family.META, endKey(topic.id(), queueId), StateKeys.longBytes(endOffset(topic, queueId)));
+            }
             if (topic.config().isTable()) {
-                long end = endOffset(topic);
+                long end = endOffset(topic, 0);
                 long last = topic.versions().version(end) - 1;
                 put(batch, topic, topic.versions().above(RaiseIncarnation.above(last, restoredAt), end));
             }
@@ -245,14 +259,17 @@ public final class RingHistory implements StatePart {
 
     /** Called when a topic is deleted, before its queues are removed. */
     void deleted(StateBatch batch, Topic topic) {
+        if (lastRestore != null) {
+            Arrays.stream(topic.usedQueues()).forEach(id -> batch.delete(Family.META, endKey(topic.id(), id)));
+        }
         if (topic.config().isTable() && shared.featureLevel() >= FeatureLevel.LEVEL_4) {
-            lastVersions.raise(batch, topic.config().name(), topic.versions().revision(endOffset(topic)));
+            lastVersions.raise(batch, topic.config().name(), topic.versions().revision(endOffset(topic, 0)));
             batch.delete(Family.META, key(topic));
         }
     }
 
-    private static long endOffset(Topic table) {
-        StoredQueue queue = table.findQueue(0);
+    private static long endOffset(Topic topic, int queueId) {
+        StoredQueue queue = topic.findQueue(queueId);
         return queue == null ? 0 : queue.nextOffset();
     }
 

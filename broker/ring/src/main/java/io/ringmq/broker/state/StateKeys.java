@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  *               ringAge | groupOrigin/ group | idleGroup/ group            see IdleGroups
  *               expiredCount | expired/ ...                                see ExpiredProgress
  *               incarnation | lastEpoch | groupEpochs/ | topicEpochs/      see Epochs
- *               restoredAt | lastVersions/ | versions/                     see RingHistory
+ *               restoredAt | lastVersions/ | versions/ | ends/             see RingHistory
  *               formerConsumers/ topic                                     see FormerConsumers
  *               skipped/ index in decimal                                  that index 8, see RingState
  *               user/ name                                                 a user with its policies

@@ -278,6 +278,42 @@ class PullAfterRestoreTest {
         pull(4).response(ResponseCode.SUCCESS);
     }
 
+    /** A follower that still has the messages serves such a group, so the leader does not see its pulls. */
+    @Test
+    void groupThatHasPassedTheRestoreCommitsWhateverTheLeaderHasDeleted() {
+        restoreAndSend();
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "in", 0, 3))));
+        long start = deleteOldMessages();
+
+        commit("awaited", start + 1);
+        assertEquals(start + 1, ring.view().committedOffset("cg", "in", 0));
+    }
+
+    @Test
+    void commitOfDeletedMessagesDoesNotHideThatTheConsumerIsAhead() {
+        restoreAndSend();
+        long start = deleteOldMessages();
+
+        commit("awaited", 4);
+        commit("awaited", start);
+        assertMoved(start, pull(start + 1));
+
+        assertMoved(start, pull(0));
+        commit("awaited", start);
+        assertEquals(start, ring.view().committedOffset("cg", "in", 0));
+    }
+
+    /** Returns the new start of the queue. */
+    private long deleteOldMessages() {
+        String body = "x".repeat(32 << 10);
+        for (int i = 0; i < 2 * TestRing.SEGMENT_BYTES / body.length(); i++) {
+            ring.send("in", body, "").response(ResponseCode.SUCCESS);
+        }
+        ring.deleteSegments();
+        send(2);
+        return ring.view().minOffset("in", 0);
+    }
+
     private void send(int messages) {
         for (int i = 0; i < messages; i++) {
             ring.send("in", "text", "").response(ResponseCode.SUCCESS);

@@ -20,7 +20,7 @@ public final class StoredState {
     private static final Pattern LASTING = Pattern.compile(
             "(?s)nextTopicId|topicVersion|featureLevel|leaderAddress|changedSettings|ringAge|ringTime|incarnation|origin"
                     + "|lastEpoch|restoredAt|lastRestore|locks|timers|timerTotals|sentBound|lastProducer|producerBytes|expired.*"
-                    + "|(user|groupOrigin|groupEpochs|topicEpochs|lastVersions|formerConsumers|retryFence)/.*");
+                    + "|(user|ends|groupOrigin|groupEpochs|topicEpochs|lastVersions|formerConsumers|retryFence)/.*");
 
     /** A key and its value. */
     @SuppressWarnings("ArrayRecordComponent") // entries are never compared
@@ -133,6 +133,11 @@ public final class StoredState {
                 "META",
                 entry -> entry.name().startsWith("versions/")
                         && !topicIds.contains(entry.key().getInt("versions/".length())),
+                found);
+        find(
+                "META",
+                entry -> entry.name().startsWith("ends/")
+                        && !topicIds.contains(Integer.parseInt(entry.name().split("/", -1)[1])),
                 found);
         Set<String> groups = of("GROUPS").stream().map(Entry::name).collect(Collectors.toSet());
         find(
