@@ -33,15 +33,18 @@ public final class RestoredPositions {
     private final Clock ringClock;
     private final Predicate<String> isBroadcasting;
 
+    /** The restored end of each queue, least recently used first. It keeps most commits from reading the store. */
+    private final Map<Queue, Long> ends = new LinkedHashMap<>(16, 0.75f, true);
+
     /** The offset that each unconfirmed group may have reached since the restore, least recently used first. */
     private final Map<Key, Long> limits = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Queue(long restoreOffset, int topicId, int queueId, long end) {}
+    private record Queue(long restoreOffset, int topicId, int queueId) {}
 
     /** The key of what a group was served, or of the start that it may choose. */
-    private record Key(String group, Queue queue, boolean isChoice) {
+    private record Key(String group, Queue queue, long end, boolean isChoice) {
         Key choice() {
-            return new Key(group, queue, true);
+            return new Key(group, queue, end, true);
         }
     }
 
@@ -66,7 +69,7 @@ public final class RestoredPositions {
         Key key = unconfirmed(group, topic, queueId);
         // A commit of deleted messages skips nothing, but beyond the restored end it would confirm the group.
         return key != null
-                && offset > (offset > state.minOffset(topic, queueId) ? initialLimit(key, topic) : key.queue.end)
+                && offset > (offset > state.minOffset(topic, queueId) ? initialLimit(key, topic) : key.end)
                 && offset > limit(key)
                 && (state.committedOffset(group, topic, queueId) >= 0 || offset > limit(key.choice()));
     }
@@ -75,7 +78,7 @@ public final class RestoredPositions {
     public void reached(String group, String topic, int queueId, long offset) {
         Key key = unconfirmed(group, topic, queueId);
         if (key != null && offset > initialLimit(key, topic)) {
-            raise(key, offset);
+            raise(limits, key, offset);
         }
     }
 
@@ -83,7 +86,7 @@ public final class RestoredPositions {
     void allowAnyStart(String group, String topic, int queueId) {
         Key key = unconfirmed(group, topic, queueId);
         if (key != null) {
-            raise(key.choice(), Long.MAX_VALUE);
+            raise(limits, key.choice(), Long.MAX_VALUE);
         }
     }
 
@@ -100,9 +103,19 @@ public final class RestoredPositions {
                 || isBroadcasting.test(group)) {
             return null;
         }
-        long end = state.history().endAt(restore, topic.id(), queueId);
-        Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId, end);
-        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, false);
+        Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId);
+        Long end = knownEnd(queue);
+        if (end == null) {
+            end = state.history().endAt(restore, topic.id(), queueId);
+            if (end != Long.MAX_VALUE) {
+                raise(ends, queue, end);
+            }
+        }
+        return state.committedOffset(group, topicName, queueId) > end ? null : new Key(group, queue, end, false);
+    }
+
+    private synchronized @Nullable Long knownEnd(Queue queue) {
+        return ends.get(queue);
     }
 
     /** Returns the highest position that is valid before the leader has served the group. */
@@ -114,10 +127,10 @@ public final class RestoredPositions {
         return limits.getOrDefault(key, 0L);
     }
 
-    private synchronized void raise(Key key, long offset) {
-        limits.merge(key, offset, Math::max);
-        if (limits.size() > MAX_QUEUES) {
-            limits.remove(limits.keySet().iterator().next());
+    private synchronized <K> void raise(Map<K, Long> offsets, K key, long offset) {
+        offsets.merge(key, offset, Math::max);
+        if (offsets.size() > MAX_QUEUES) {
+            offsets.remove(offsets.keySet().iterator().next());
         }
     }
 }

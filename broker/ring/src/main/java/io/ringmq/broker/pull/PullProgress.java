@@ -150,7 +150,12 @@ final class PullProgress {
             }
         };
         Runnable propose = () -> proposals.propose(List.of(Records.condition(unchanged)), ended);
-        commits.settled(reset.group(), reset.topic(), reset.queueId(), propose, () -> ended.unknown("commits wait"));
+        commits.settled(
+                reset.group(),
+                reset.topic(),
+                reset.queueId(),
+                propose,
+                () -> ended.unknown("earlier commits are not stored yet"));
     }
 
     /** Returns the pending reset in the queue of a pull, or null. */

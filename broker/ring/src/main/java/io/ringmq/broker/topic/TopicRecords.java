@@ -76,11 +76,14 @@ final class TopicRecords {
     /** Includes the subscribers, because the state forgets a deleted group even if its consumers keep running. */
     private static List<String> formerConsumers(
             SharedState state, String topic, Function<String, Set<String>> subscribers) {
+        if (state.topic(topic) != null) {
+            // A subscriber without an offset may still choose its start, which a reset would prevent.
+            return state.groupsConsuming(topic).stream().sorted().toList();
+        }
         Set<String> running = state.mayHaveBeenDeleted(topic) ? subscribers.apply(topic) : Set.of();
-        Stream<String> known = state.topic(topic) == null
-                ? state.formerConsumers(topic).stream()
-                : state.groupsConsuming(topic).stream().sorted();
-        return Stream.concat(known, running.stream().filter(group -> GroupNames.reasonProgressReadOnly(group) == null))
+        return Stream.concat(
+                        state.formerConsumers(topic).stream(),
+                        running.stream().filter(group -> GroupNames.reasonProgressReadOnly(group) == null))
                 .distinct()
                 .toList();
     }

@@ -62,6 +62,17 @@ class LostTopicTest {
         ring.pull(TestRing.pullHeader("lost", 2, "*")).response(ResponseCode.SUCCESS);
     }
 
+    @Test
+    void addedQueuesGiveNoOffsetToAGroupThatHasNotChosenItsStart() {
+        ring.propose(RingHistory.RaiseIncarnation.after(0, ring.timer.millis() + 1, true)
+                .toRecord());
+        ring.createTopic("lost", 1);
+        heartbeat(MessageModel.CLUSTERING);
+        ring.createTopic("lost", 2);
+
+        assertEquals(-1, ring.view().committedOffset("cg", "lost", 1));
+    }
+
     private void heartbeat(MessageModel model) {
         SubscriptionBody all = new SubscriptionBody("lost", "*", "TAG", List.of(), List.of(), 1, false);
         ConsumerData consumer = new ConsumerData(
