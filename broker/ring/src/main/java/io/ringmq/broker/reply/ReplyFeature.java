@@ -32,7 +32,7 @@ public final class ReplyFeature implements Feature {
             Throttle throttle,
             BooleanSupplier isStopping,
             RingRuntime runtime) {
-        DelayedAcknowledgements acknowledgements = new DelayedAcknowledgements(
+        DelayedAcknowledgementWire acknowledgements = new DelayedAcknowledgementWire(
                 () -> identity.ringAddress() != null && isStopping.getAsBoolean(), runtime.timer());
         reply = acknowledgements.releasing(TraceFields.withTraceFields(new ReplyHandler(
                 membership,

@@ -18,9 +18,9 @@ import io.ringmq.remoting.transport.Responder;
  */
 public final class RequesterTrackingWire {
     private final GroupMembers membership;
-    private final DelayedAcknowledgements acknowledgements;
+    private final DelayedAcknowledgementWire acknowledgements;
 
-    RequesterTrackingWire(GroupMembers membership, DelayedAcknowledgements acknowledgements) {
+    RequesterTrackingWire(GroupMembers membership, DelayedAcknowledgementWire acknowledgements) {
         this.acknowledgements = acknowledgements;
         this.membership = membership;
     }

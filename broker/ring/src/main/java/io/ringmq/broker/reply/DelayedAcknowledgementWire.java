@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the acknowledgement, the Java client sends the request again to another node. It waits only for the reply, and so does
  * not notice the delay. Thread-safe.
  */
-final class DelayedAcknowledgements {
+final class DelayedAcknowledgementWire {
     static final long MAX_DELAY_MS = 1_000;
 
     /** The requests without a response, by correlation id. Their bytes count against their connections' limits. */
@@ -31,7 +31,7 @@ final class DelayedAcknowledgements {
     private final BooleanSupplier expectsDisconnect;
     private final Timer timer;
 
-    DelayedAcknowledgements(BooleanSupplier expectsDisconnect, Timer timer) {
+    DelayedAcknowledgementWire(BooleanSupplier expectsDisconnect, Timer timer) {
         this.expectsDisconnect = expectsDisconnect;
         this.timer = timer;
     }

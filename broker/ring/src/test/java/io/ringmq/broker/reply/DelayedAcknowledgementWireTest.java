@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class DelayedAcknowledgementsTest {
+class DelayedAcknowledgementWireTest {
     private final TestRing ring = TestRing.behindOneAddress(10_911, new ManualTimer(1_700_000_000_000L));
 
     @BeforeEach
@@ -44,7 +44,7 @@ class DelayedAcknowledgementsTest {
                 .response(ResponseCode.SUCCESS);
         ignored.assertPending();
 
-        ring.timer.advance(DelayedAcknowledgements.MAX_DELAY_MS);
+        ring.timer.advance(DelayedAcknowledgementWire.MAX_DELAY_MS);
         ignored.response(ResponseCode.SUCCESS);
     }
 
