@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.simulation.model.ClockModel;
+import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.Deletions;
 import io.ringmq.simulation.model.GroupModel;
 import io.ringmq.simulation.model.OrderModel;
@@ -112,8 +113,14 @@ class DeliveryModelsTest {
         assertFinds(timers.forbidden(queues, clocks), "DELAY is 1 ms early", "ABSOLUTE is 1 ms early");
         clocks.sample(50, 0, 1);
         assertFinds(timers.forbidden(queues, clocks), "DELAY is 1 ms early");
-        clocks.electedAfterRestart(60);
+        clocks.electedAfterRestart("other", 60);
+        assertFinds(timers.forbidden(queues, clocks), "DELAY is 1 ms early");
+        clocks.electedAfterRestart(QUEUE.ring(), 60);
         assertFinds(timers.forbidden(queues, clocks));
+
+        timers.begin("T", "beyond the error", Kind.DELAY, 0, 101, true);
+        append(QUEUE, 99, "beyond the error");
+        assertFinds(timers.forbidden(queues, clocks), "DELAY is 2 ms early");
     }
 
     @Test
@@ -243,6 +250,28 @@ class DeliveryModelsTest {
         assertFinds(groups.forbidden(retention), "skips offset 1");
     }
 
+    @Test
+    void resetWithAnUnknownTargetExplainsOneSkip() {
+        group.reset(QUEUE, GroupModel.UNKNOWN, 0);
+        for (int offset : new int[] {3, 4, 7}) {
+            group.calledInOrder(QUEUE, offset, "one", 1, true, 1);
+        }
+
+        assertFinds(groups.forbidden(retention), "skips offset 5");
+    }
+
+    @Test
+    void deadLetterFollowsTheLastRetryOrARequest() {
+        DeadLetterModel letters = new DeadLetterModel(1);
+        letters.requested("requested");
+        letters.delivered("retried", 2);
+        letters.delivered("early", 1);
+        letters.read("lost on the way", 2);
+        List.of("requested", "retried", "early").forEach(text -> letters.read(text, 1));
+
+        assertFinds(letters.violation().stream().toList(), "early became a dead letter");
+    }
+
     private PopModel.Popped popped(String text) {
         pops.sent(text, group, 1, 0);
         return pops.received(text, 0, 0, 100, 1);
@@ -259,6 +288,8 @@ class DeliveryModelsTest {
         popped("acknowledged").acknowledged(2);
         pops.received("acknowledged", 1, 190, 100, 200);
         assertFinds(pops.forbidden(queues, clocks), "1 ms before", "100 ms before", "although it was acknowledged");
+        append(QUEUE, 0, "hidden");
+        group.reset(new Queue("T", "other", 0), 0, 10);
         group.reset(QUEUE, 0, 150);
         assertFinds(pops.forbidden(queues, clocks), "1 ms before");
     }

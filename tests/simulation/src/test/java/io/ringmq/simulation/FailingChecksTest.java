@@ -7,7 +7,6 @@ import io.ringmq.client.admin.AccessRule;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.simulation.cluster.Security;
 import io.ringmq.simulation.fault.LiveSettings;
-import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.workload.Clients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +61,17 @@ class FailingChecksTest {
     }
 
     @Test
+    void aTopicThatVanishesFailsTheRun() {
+        assertFails("AssertionError", "which nobody deleted", FailingChecksTest::deleteTopic, "keyed-sends");
+    }
+
+    private static void deleteTopic(Simulation simulation) {
+        try (Admin admin = Clients.admin(simulation)) {
+            assertTrue(admin.topics().delete("keyed-sends"));
+        }
+    }
+
+    @Test
     void aLostRestorePointFailsTheRun() {
         Catalog catalog = Catalog.all();
         catalog.faults().put("backup", Fault.setting((settings, random) -> settings.backup = true));
@@ -110,6 +120,6 @@ class FailingChecksTest {
         assertFails(
                 "settings take effect",
                 "does not have the settings",
-                run -> run.model(Models.class).add(new LiveSettings(run)).set("groupExpirySec", "soon"));
+                run -> new LiveSettings(run).set("groupExpirySec", "soon"));
     }
 }

@@ -143,6 +143,11 @@ public final class Simulation {
         return plan.faults().contains(name);
     }
 
+    /** Returns whether any fault has begun so far. */
+    public boolean hasInjectedFault() {
+        return !occurred.isEmpty();
+    }
+
     /** Returns the time at which the last fault ended, or empty before the quiet phase. */
     public OptionalLong quietSinceMs() {
         return quietSinceMs;

@@ -44,7 +44,7 @@ class ThrottledProducerTest {
                         .rings(List.of("ring-0"))
                         .build();
                 Producer producer = Producer.builder()
-                        .runtime(cluster.sdk("producer", (request, response) -> requests++))
+                        .runtime(cluster.sdk("producer", (address, request, response) -> requests++))
                         .nameservers(SimulatedCluster.NAMESERVER)
                         .batch(batch, 128 << 10)
                         .idempotent(idempotent)

@@ -271,6 +271,19 @@ class ReceiveHandlerTest {
     }
 
     @Test
+    void earlierRetriesWaitWhileTheGroupIsOrdered() {
+        ring.raiseLevel();
+        assertEquals(List.of("OK", "a"), receive(Carrier.NONE));
+        ring.timer.advance(2_000);
+
+        ring.propose(ordered(16));
+        assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
+
+        ring.propose(Records.putGroup(GroupConfig.of("cg"), false));
+        assertEquals(List.of("OK", "a"), receive(Carrier.NONE));
+    }
+
+    @Test
     void noMessageOvertakesADeadLetterThatIsRefused() {
         ring.raiseLevel();
         orderWithoutRetries();

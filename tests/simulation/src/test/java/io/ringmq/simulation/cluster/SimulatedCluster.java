@@ -9,7 +9,6 @@ import io.ringmq.namesrv.kv.KvStore;
 import io.ringmq.namesrv.route.LiveRoutes;
 import io.ringmq.namesrv.route.RouteTable;
 import io.ringmq.raft.SimulatedRaft;
-import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.transport.ClientTransport;
 import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.HandlerTable;
@@ -21,8 +20,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +46,7 @@ public final class SimulatedCluster {
     public SimulatedCluster(long seed, ClusterSettings settings) {
         this.settings = settings;
         trace = new Trace(scheduler, settings.keepsFrames);
+        TraceTimeConverter.use(trace);
         random = new Random(seed);
         network = new SimulatedNetwork(scheduler, random, trace);
         if (settings.accessControl) {
@@ -112,7 +110,7 @@ public final class SimulatedCluster {
     }
 
     /** Like {@link #sdk(String)}, with an observer of each request that is sent and of its result. */
-    public ClientRuntime sdk(String machine, BiConsumer<Command, CompletableFuture<Command>> observer) {
+    public ClientRuntime sdk(String machine, RequestObserver observer) {
         SimulatedProcess process = process(machine);
         process.observer = observer;
         return new SimulatedRuntime(scheduler, network, process, random);

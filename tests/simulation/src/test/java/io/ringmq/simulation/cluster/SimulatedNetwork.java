@@ -293,7 +293,7 @@ public final class SimulatedNetwork {
                 timeout.cancel();
                 pending.remove(opaque);
             });
-            host.process().observer.accept(request, response);
+            host.process().observer.sent("127.0.0.1:" + remotePort, request, response);
             write(signer.apply(request).withOpaque(opaque));
             return response;
         }

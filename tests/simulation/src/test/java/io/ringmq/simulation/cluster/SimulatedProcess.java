@@ -5,9 +5,7 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.store.BytesRead;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /** A process on a machine, from its start until it is killed. No task of a killed process runs. */
@@ -26,8 +24,7 @@ final class SimulatedProcess implements Timer {
     /** Signs the requests on the connections that this process has opened, given the server's address. */
     BiFunction<String, Command, Command> signer = (address, request) -> request;
 
-    /** Receives each request of this process that is written to a connection, with its result. */
-    BiConsumer<Command, CompletableFuture<Command>> observer = (request, result) -> {};
+    RequestObserver observer = (address, request, result) -> {};
 
     private final String name;
     private final Scheduler scheduler;

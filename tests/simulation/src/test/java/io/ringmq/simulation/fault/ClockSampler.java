@@ -88,7 +88,7 @@ public final class ClockSampler {
                     || !contact.process.equals(process)
                     || !contact.settled
                     || (elected != null && hasReturnedWithFastClock(elected, nowMs))) {
-                model.electedAfterRestart(nowMs);
+                model.electedAfterRestart(ring.name, nowMs);
             }
         }
     }

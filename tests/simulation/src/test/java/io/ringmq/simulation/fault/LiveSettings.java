@@ -9,20 +9,18 @@ import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
-import io.ringmq.simulation.model.Model;
 import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.SettingsModel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** An operator who changes the settings of running rings, and repeats a change until the rings have it. */
-public final class LiveSettings implements Model {
+public final class LiveSettings {
     private static final long RETRY_MS = 500;
     private static final String EXPIRY = "groupExpirySec";
     private static final String AUTO_CREATION = "autoCreateTopicEnable";
@@ -34,23 +32,23 @@ public final class LiveSettings implements Model {
 
     private final SimulatedCluster cluster;
     private final ClientTransport client;
+    private final SettingsModel model;
 
     /** The values by the names of the settings. An empty one stands for the nodes' own value. */
     private final Map<String, String> intended = new TreeMap<>();
 
-    private @Nullable SettingsProbe probe;
     private int requests;
 
     public LiveSettings(Simulation simulation) {
         cluster = simulation.cluster;
         client = cluster.rawClient("operator");
+        model = simulation.model(Models.class).add(new SettingsModel());
         keepAsIntended();
     }
 
     /** Returns the operator whom all faults of a run share. */
     private static LiveSettings of(Simulation simulation) {
-        return simulation.shared(
-                LiveSettings.class, run -> run.model(Models.class).add(new LiveSettings(run)));
+        return simulation.shared(LiveSettings.class, LiveSettings::new);
     }
 
     /** A fault that changes a setting, and changes it back at its end. */
@@ -60,7 +58,8 @@ public final class LiveSettings implements Model {
         boolean mayCreate = !simulation.hasFault("recreate-topic") && !simulation.model(PartialTopics.class).exist;
         String value = name.equals(AUTO_CREATION) ? String.valueOf(mayCreate) : Simulation.oneOf(values(name), random);
         LiveSettings operator = of(simulation);
-        operator.probe = simulation.shared(SettingsProbe.class, run -> new SettingsProbe(run, () -> operator.requests));
+        SettingsProbe unused = simulation.shared(
+                SettingsProbe.class, run -> new SettingsProbe(run, operator.model, () -> operator.requests));
         String before = operator.intended.getOrDefault(name, "");
         operator.set(name, value);
         return () -> {
@@ -105,7 +104,10 @@ public final class LiveSettings implements Model {
     /** Sends the intended settings to the rings that lack them, through each replica in turn. */
     private void reconcile() {
         for (SimulatedRing ring : cluster.rings) {
-            if (!isAsIntended(ring)) {
+            if (isAsIntended(ring)) {
+                model.applied(ring.name);
+            } else {
+                model.requested(ring.name, intended);
                 String lines =
                         intended.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n"));
                 Command request = Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
@@ -126,18 +128,5 @@ public final class LiveSettings implements Model {
                     return setting.getValue()
                             .equals(running.view().changedSettings().getOrDefault(key, ""));
                 });
-    }
-
-    @Override
-    public Optional<String> violation() {
-        return probe == null ? Optional.empty() : probe.model.violation();
-    }
-
-    @Override
-    public Optional<String> pending() {
-        return cluster.rings.stream()
-                .filter(ring -> !isAsIntended(ring))
-                .findFirst()
-                .map(ring -> ring.name + " does not have the settings " + intended);
     }
 }

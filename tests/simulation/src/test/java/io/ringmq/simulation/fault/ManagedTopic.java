@@ -216,7 +216,8 @@ public final class ManagedTopic implements Restores.Listener {
         sampler.sample();
         long elapsedMs = cluster.trace.elapsedMs();
         long ledMs = cluster.scheduler.millis() - clocks.leaderSinceMs(ring.name);
-        return new Moment(moments++, elapsedMs, monitor.generation(), clocks.guesses(), elapsedMs - ledMs, restores);
+        return new Moment(
+                moments++, elapsedMs, monitor.generation(), clocks.maxJumpMs(ring.name), elapsedMs - ledMs, restores);
     }
 
     @Override

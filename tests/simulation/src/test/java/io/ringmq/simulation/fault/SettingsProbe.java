@@ -31,8 +31,7 @@ final class SettingsProbe {
     private static final long TIMEOUT_MS = 400;
     private static final List<Integer> BODY_BYTES = List.of(100, 100, 1_024, 1_025, 4_097);
 
-    final SettingsModel model = new SettingsModel();
-
+    private final SettingsModel model;
     private final Simulation simulation;
     private final ClientTransport client;
     private final RandomGenerator random;
@@ -44,7 +43,8 @@ final class SettingsProbe {
      *
      * @param changes counts the operator's requests
      */
-    SettingsProbe(Simulation simulation, IntSupplier changes) {
+    SettingsProbe(Simulation simulation, SettingsModel model, IntSupplier changes) {
+        this.model = model;
         this.simulation = simulation;
         this.changes = changes;
         client = simulation.cluster.rawClient("operator");

@@ -27,6 +27,9 @@ public final class SmallBudgets {
     /** The time after which a leader has applied what it had admitted, or has stepped down. */
     private static final long STABLE_MS = 2_000;
 
+    /** The time in which members restart after the faults, and report their sizes. */
+    private static final long REPORT_MS = 15_000;
+
     /** The budgets that are not replicated, and so change with the leader. */
     private static final Set<String> LOCAL = Set.of("consumers", "producers");
 
@@ -69,6 +72,7 @@ public final class SmallBudgets {
     private void keepSampling() {
         if (simulation.quietSinceMs().isPresent()) {
             cluster.nodes.forEach(node -> resize(node, Resources.HEAP_BYTES, Resources.DISK_BYTES));
+            model.becomesLarge(cluster.scheduler.millis() + REPORT_MS);
         } else {
             cluster.rings.forEach(this::sample);
             cluster.scheduler.after(EVERY_MS, this::keepSampling);

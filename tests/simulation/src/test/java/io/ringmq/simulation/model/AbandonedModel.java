@@ -47,7 +47,7 @@ public final class AbandonedModel implements Model {
             return Optional.of(text + " was set aside as " + setAside + ", and has appeared as " + committed);
         }
         return setAside.stream()
-                .filter(copy -> clocks.isEarly(sentMs, ALL_CHECKS_MS, copy.seenMs()))
+                .filter(copy -> clocks.isEarly(copy.queue().ring(), sentMs, ALL_CHECKS_MS, copy.seenMs()))
                 .findFirst()
                 .map(copy -> copy + " was set aside before its last check");
     }

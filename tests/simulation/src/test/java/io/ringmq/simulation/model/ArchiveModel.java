@@ -11,7 +11,12 @@ import java.util.TreeMap;
  * misses no message that is younger than the retention, whatever the replicas have deleted from their logs.
  */
 public final class ArchiveModel implements Model {
-    private final String name;
+    /** The retention of a topic that is archived throughout the run. */
+    public static final long ARCHIVED = Long.MAX_VALUE;
+
+    private final QueueModel.Queue queue;
+    private final ClockModel clocks;
+    private final RetentionModel retention;
     private final long keptMs;
     private final boolean expires;
     private final NavigableMap<Long, Stored> stored = new TreeMap<>();
@@ -26,11 +31,14 @@ public final class ArchiveModel implements Model {
     private record Stored(String text, long sentMs) {}
 
     /**
-     * @param keptMs the age up to which no message may be missing
+     * @param keptMs the age up to which no message may be missing, or {@link #ARCHIVED}
      * @param expires whether all messages must be gone in the quiet phase
      */
-    public ArchiveModel(String name, long keptMs, boolean expires) {
-        this.name = name;
+    public ArchiveModel(
+            QueueModel.Queue queue, long keptMs, boolean expires, ClockModel clocks, RetentionModel retention) {
+        this.queue = queue;
+        this.clocks = clocks;
+        this.retention = retention;
         this.keptMs = keptMs;
         this.expires = expires;
     }
@@ -39,7 +47,7 @@ public final class ArchiveModel implements Model {
     public void stored(long offset, String text, long sentMs) {
         Stored before = stored.putIfAbsent(offset, new Stored(text, sentMs));
         if (before != null && !before.text.equals(text)) {
-            violations.add(name + " has both " + before.text + " and " + text + " at offset " + offset);
+            violations.add(queue + " has both " + before.text + " and " + text + " at offset " + offset);
         }
     }
 
@@ -47,11 +55,17 @@ public final class ArchiveModel implements Model {
     public void skipped(long fromOffset, long toOffset, long nowMs) {
         if (fromOffset < toOffset) {
             stored.subMap(fromOffset, toOffset).forEach((offset, message) -> {
-                if (nowMs - message.sentMs < keptMs) {
-                    violations.add(name + " has skipped " + message.text + " at offset " + offset);
+                if (!mayBeGone(offset, message, nowMs)) {
+                    violations.add(queue + " has skipped " + message.text + " at offset " + offset);
                 }
             });
         }
+    }
+
+    /** Without an archive, a message also ends with its segment of the log. */
+    private boolean mayBeGone(long offset, Stored message, long nowMs) {
+        return nowMs - message.sentMs + clocks.spreadMs(message.sentMs, nowMs) >= keptMs
+                || (keptMs != ARCHIVED && retention.textsAt(queue, offset).contains(message.text));
     }
 
     /**
@@ -81,8 +95,10 @@ public final class ArchiveModel implements Model {
     @Override
     public Optional<String> pending() {
         if (quietEnd < 0 || stored.ceilingKey(quietEnd) != null) {
-            return Optional.of(name + " has not been read to its end");
+            return Optional.of(queue + " has not been read to its end");
         }
-        return expires && quietPassFoundMessages ? Optional.of(name + " still has expired messages") : Optional.empty();
+        return expires && quietPassFoundMessages
+                ? Optional.of(queue + " still has expired messages")
+                : Optional.empty();
     }
 }

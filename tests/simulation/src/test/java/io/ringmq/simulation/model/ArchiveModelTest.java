@@ -4,11 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ArchiveModelTest {
-    private final ArchiveModel model = new ArchiveModel("t/0", 1_000, true);
+    private static final QueueModel.Queue QUEUE = new QueueModel.Queue("t", "ring", 0);
+
+    private final ClockModel clocks = new ClockModel();
+    private final RetentionModel retention = new RetentionModel();
+    private final ArchiveModel model = new ArchiveModel(QUEUE, 1_000, true, clocks, retention);
+
+    @Test
+    void aWrongClockAndADeletedSegmentExplainOnlyWhatTheyReach() {
+        clocks.sample(0, -100, 0);
+        retention.deleted(new RetentionModel.Deleted(QUEUE, 1, 1, "deleted", Map.of()));
+        model.stored(0, "old", 0);
+        model.stored(1, "deleted", 1);
+        model.stored(2, "young", 1);
+
+        model.skipped(0, 3, 900);
+
+        assertEquals(Optional.of("t/ring/0 has skipped young at offset 2"), model.violation());
+    }
 
     @Test
     void onlyAnExpiredMessageMayBeSkipped() {
@@ -17,7 +35,7 @@ class ArchiveModelTest {
         model.skipped(0, 1, 1_000);
         assertEquals(Optional.empty(), model.violation());
         model.skipped(1, 2, 1_000);
-        assertEquals(Optional.of("t/0 has skipped b at offset 1"), model.violation());
+        assertEquals(Optional.of("t/ring/0 has skipped b at offset 1"), model.violation());
     }
 
     @Test
@@ -34,9 +52,9 @@ class ArchiveModelTest {
     void aQueueMustBeReadToItsEndAndExpire() {
         model.stored(0, "a", 0);
         model.passed(0, List.of(), 100);
-        assertEquals(Optional.of("t/0 has not been read to its end"), model.pending());
+        assertEquals(Optional.of("t/ring/0 has not been read to its end"), model.pending());
         model.passed(1, List.of(0L), 100);
-        assertEquals(Optional.of("t/0 still has expired messages"), model.pending());
+        assertEquals(Optional.of("t/ring/0 still has expired messages"), model.pending());
         model.passed(1, List.of(), 100);
         assertEquals(Optional.empty(), model.pending());
     }

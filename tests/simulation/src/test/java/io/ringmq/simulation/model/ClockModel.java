@@ -1,13 +1,14 @@
 package io.ringmq.simulation.model;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The errors of the nodes' wall clocks, and the exceptions that "Clocks" in docs/guarantees.md makes for them. */
 public final class ClockModel {
@@ -16,10 +17,11 @@ public final class ClockModel {
 
     private record Errors(long minMs, long maxMs) {}
 
+    private record Election(String ring, long atMs, long maxJumpMs) {}
+
     private final NavigableMap<Long, Errors> changes = new TreeMap<>();
-    private final NavigableSet<Long> electionsAfterRestart = new TreeSet<>();
+    private final List<Election> electionsAfterRestart = new ArrayList<>();
     private final Map<String, Long> leaderSinceMs = new HashMap<>();
-    private int guesses;
 
     public ClockModel() {
         changes.put(Long.MIN_VALUE, new Errors(0, 0));
@@ -34,9 +36,8 @@ public final class ClockModel {
     }
 
     /** Records that a replica has become a leader soon after its start, or with a fast clock soon after a partition. */
-    public void electedAfterRestart(long nowMs) {
-        electionsAfterRestart.add(nowMs);
-        guesses += changes.size() > 1 ? 1 : 0;
+    public void electedAfterRestart(String ring, long nowMs) {
+        electionsAfterRestart.add(new Election(ring, nowMs, spreadMs(0, nowMs)));
     }
 
     /** Records that a ring has a new leader, or none. */
@@ -49,20 +50,39 @@ public final class ClockModel {
         return leaderSinceMs.getOrDefault(ring, 0L);
     }
 
-    /** Returns the number of leaders that were elected soon after their start, while or after a clock was wrong. */
-    public int guesses() {
-        return guesses;
+    /** Returns the most that a ring's clock may have jumped ahead in the whole run. */
+    public long maxJumpMs(String ring) {
+        return electionsAfterRestart.stream()
+                .filter(election -> election.ring.equals(ring))
+                .mapToLong(Election::maxJumpMs)
+                .sum();
+    }
+
+    /**
+     * Returns how much of the errors of clocks a ring may have taken for downtime in an interval.
+     *
+     * @param ring null if the ring is unknown
+     */
+    public long maxJumpMs(@Nullable String ring, long fromMs, long toMs) {
+        long elections = electionsAfterRestart.stream()
+                .filter(election -> (ring == null || election.ring.equals(ring))
+                        && election.atMs >= fromMs
+                        && election.atMs - MARGIN_MS < toMs)
+                .count();
+        return elections == 0 ? 0 : elections * spreadMs(fromMs, toMs);
     }
 
     /** Returns whether a duration that began no earlier than {@code fromMs} cannot have ended at {@code nowMs}. */
-    public boolean isEarly(long fromMs, long durationMs, long nowMs) {
-        return nowMs < fromMs + durationMs && !mayJump(fromMs, nowMs);
+    public boolean isEarly(@Nullable String ring, long fromMs, long durationMs, long nowMs) {
+        long leftMs = durationMs - (nowMs - fromMs);
+        return leftMs > 0 && leftMs > maxJumpMs(ring, fromMs, nowMs);
     }
 
-    /** Returns whether a ring may have taken the error of a clock for downtime in an interval. */
-    public boolean mayJump(long fromMs, long toMs) {
-        return !electionsAfterRestart.subSet(fromMs, toMs + MARGIN_MS).isEmpty()
-                && during(fromMs, toMs).stream().anyMatch(errors -> errors.minMs != 0 || errors.maxMs != 0);
+    /** Returns the largest difference between the errors of any two readings of wall clocks in an interval. */
+    public long spreadMs(long fromMs, long toMs) {
+        Collection<Errors> errors = during(fromMs, toMs);
+        return errors.stream().mapToLong(Errors::maxMs).reduce(0, Math::max)
+                - errors.stream().mapToLong(Errors::minMs).reduce(0, Math::min);
     }
 
     /** Returns a time that no wall clock has exceeded in an interval. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -121,7 +122,8 @@ public final class CompactedModel implements Model {
     /** A ring keeps a tombstone for a day, unless it needs the space or its clock jumps. */
     private boolean mayBeDropped(Stored message) {
         return (message.number == EXPIRY || sends.get(message.number).kind == Kind.TOMBSTONE)
-                && (lackedSpace.getAsBoolean() || clock.get().clockGuesses() > 0);
+                && (lackedSpace.getAsBoolean()
+                        || clock.get().ms() + clock.get().clockJumpMs() >= TimeUnit.DAYS.toMillis(1));
     }
 
     private boolean isOutdated(Moment begin) {

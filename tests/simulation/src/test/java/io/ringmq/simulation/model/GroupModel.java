@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of groups that an operator may reset: "Progress of consumer groups" in docs/guarantees.md, and the table
@@ -93,14 +95,19 @@ public final class GroupModel implements Restores.Listener {
             return "%DLQ%" + name;
         }
 
-        /** Returns the earliest time at which a reset or a deletion may have affected a message sent at a time. */
-        long firstResetMs(long sentMs) {
+        /**
+         * Returns the earliest time at which a reset or a deletion may have affected a message sent at a time.
+         *
+         * @param ring the message's ring, or null if that is unknown
+         */
+        long firstResetMs(@Nullable String ring, long sentMs) {
             long deletedMs = deletions.stream()
                     .filter(deletion -> deletion.byMs() >= sentMs)
                     .mapToLong(Deletions.Deletion::afterMs)
                     .reduce(UNKNOWN, Math::min);
             return resets.stream()
-                    .filter(reset -> reset.endedMs >= sentMs)
+                    .filter(reset -> reset.endedMs >= sentMs
+                            && (ring == null || reset.queue.ring().equals(ring)))
                     .mapToLong(reset -> reset.beganMs)
                     .reduce(deletedMs, Math::min);
         }
@@ -110,7 +117,7 @@ public final class GroupModel implements Restores.Listener {
             long resendMs = resends.getOrDefault(message.text(), List.of()).stream()
                     .mapToLong(Resend::beganMs)
                     .reduce(0, Math::max);
-            long sinceMs = firstResetMs(resendMs) == UNKNOWN ? resendMs : 0;
+            long sinceMs = firstResetMs(null, resendMs) == UNKNOWN ? resendMs : 0;
             long skippedUntilMs = -1;
             for (Reset reset : resets) {
                 if (reset.ofDeletedQueue) {
@@ -136,11 +143,23 @@ public final class GroupModel implements Restores.Listener {
                     .anyMatch(text -> mayMiss(call.queue, text, retention));
         }
 
-        private boolean mayJumpTo(OrderedCall call) {
-            return resets.stream()
-                    .anyMatch(reset -> reset.queue.equals(call.queue)
-                            && reset.beganMs <= call.atMs
-                            && (reset.target == call.offset || reset.target == UNKNOWN));
+        /**
+         * Returns whether a reset explains a skip.
+         *
+         * @param targets the unknown targets that skips have revealed, to which this call may add one
+         */
+        private boolean mayJumpTo(OrderedCall call, Map<Reset, Long> targets) {
+            List<Reset> earlier = resets.stream()
+                    .filter(reset -> reset.queue.equals(call.queue) && reset.beganMs <= call.atMs)
+                    .toList();
+            if (earlier.stream().anyMatch(reset -> targets.getOrDefault(reset, reset.target) == call.offset)) {
+                return true;
+            }
+            Optional<Reset> unknown = earlier.stream()
+                    .filter(reset -> targets.getOrDefault(reset, reset.target) == UNKNOWN)
+                    .findFirst();
+            unknown.ifPresent(reset -> targets.put(reset, call.offset));
+            return unknown.isPresent();
         }
     }
 
@@ -193,13 +212,14 @@ public final class GroupModel implements Restores.Listener {
         for (Group group : groups) {
             Map<QueueModel.Queue, Long> next = new HashMap<>();
             Map<QueueModel.Queue, OrderedCall> previous = new HashMap<>();
+            Map<Reset, Long> targets = new HashMap<>();
             for (OrderedCall call : group.calls) {
                 OrderedCall before = previous.put(call.queue, call);
                 // A new holder of the queue starts at the last commit, which may be anywhere in what is finished.
                 long due = before != null && before.epoch == call.epoch && !mayHaveLostRewind(group, before, call)
                         ? before.nextOffset()
                         : next.getOrDefault(call.queue, 0L);
-                if (call.offset > due && !group.mayJumpTo(call) && !group.followsLoss(call, retention)) {
+                if (call.offset > due && !group.followsLoss(call, retention) && !group.mayJumpTo(call, targets)) {
                     found.add(call + " skips offset " + due);
                 }
                 next.merge(call.queue, call.nextOffset(), Math::max);

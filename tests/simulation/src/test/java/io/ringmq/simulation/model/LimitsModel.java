@@ -18,15 +18,21 @@ public final class LimitsModel {
     private final Map<String, Bound> bounds = new HashMap<>();
     private final List<String> forbidden = new ArrayList<>();
     private long smallSinceMs = Long.MAX_VALUE;
+    private long smallUntilMs = Long.MAX_VALUE;
 
     /** Records that a member has a small heap and disk from now on, until the faults end. */
     public void becameSmall(long nowMs) {
         smallSinceMs = Math.min(smallSinceMs, nowMs);
     }
 
-    /** Returns whether the budgets had become small by a time. */
-    public boolean wasSmallBy(long atMs) {
-        return smallSinceMs <= atMs;
+    /** Records the time by which the leaders know that all members have their usual size again. */
+    public void becomesLarge(long atMs) {
+        smallUntilMs = atMs;
+    }
+
+    /** Returns whether the budgets were small at some time in an interval. */
+    public boolean wasSmall(long fromMs, long toMs) {
+        return smallSinceMs <= toMs && fromMs <= smallUntilMs;
     }
 
     /** Returns whether a ring may have dropped tombstones early. */

@@ -8,18 +8,18 @@ import java.util.List;
  * @param order a number that rises from each moment of the topic to the next
  * @param ms the true time
  * @param generation the number of times that a deletion or creation of the topic has taken effect, or was undone
- * @param clockGuesses the number of leaders that may have taken the ring's time from a wrong wall clock
+ * @param clockJumpMs the most that wrong wall clocks may have moved the ring's clock ahead so far
  * @param leaderSinceMs the time since which the ring has had its current leader; {@code ms} if it has none
  * @param restores the restores of the ring so far
  */
 public record Moment(
-        long order, long ms, int generation, int clockGuesses, long leaderSinceMs, List<Restore> restores) {
+        long order, long ms, int generation, long clockJumpMs, long leaderSinceMs, List<Restore> restores) {
     /** A restore, with the orders and generations of the moment of its backup and of the last moment before it. */
     public record Restore(long backupOrder, int backupGeneration, long order, int generation) {}
 
     /** Creates a moment of a ring that was never restored. */
-    public Moment(long order, long ms, int generation, int clockGuesses, long leaderSinceMs) {
-        this(order, ms, generation, clockGuesses, leaderSinceMs, List.of());
+    public Moment(long order, long ms, int generation, long clockJumpMs, long leaderSinceMs) {
+        this(order, ms, generation, clockJumpMs, leaderSinceMs, List.of());
     }
 
     boolean isBefore(Moment other) {

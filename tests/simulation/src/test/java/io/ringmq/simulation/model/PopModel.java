@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The deliveries to simple consumers, with their invisible times, acknowledgements and dead letters. A message is
@@ -88,10 +89,11 @@ public final class PopModel implements Restores.Listener {
     public List<String> forbidden(QueueModel queues, ClockModel clocks) {
         List<String> found = new ArrayList<>(invented);
         messages.forEach((text, history) -> {
+            String ring = queues.ringOf(history.group.topic, text, history.sentMs);
             long resetMs = restores.getOrDefault(text, List.of()).stream()
                     .filter(restore -> queues.mayBeIn(restore.ring(), history.group.topic, text))
                     .mapToLong(Restores.Restore::restoreMs)
-                    .reduce(history.group.firstResetMs(history.sentMs), Math::min);
+                    .reduce(history.group.firstResetMs(ring, history.sentMs), Math::min);
             List<Popped> deliveries = history.deliveries.stream()
                     .filter(popped -> popped.receivedMs < resetMs)
                     .toList();
@@ -112,12 +114,12 @@ public final class PopModel implements Restores.Listener {
                     if (other.retries == popped.retries && !other.equals(popped)) {
                         found.add(name + " was made twice");
                     } else if (isJudged && other.retries > popped.retries) {
-                        judge(popped, other.receivedMs, clocks, name + " was followed by another", found);
+                        judge(popped, ring, other.receivedMs, clocks, name + " was followed by another", found);
                     }
                 }
                 if (isJudged) {
-                    dead.forEach(
-                            letter -> judge(popped, letter.seenMs(), clocks, name + " became a dead letter", found));
+                    dead.forEach(letter ->
+                            judge(popped, ring, letter.seenMs(), clocks, name + " became a dead letter", found));
                 }
             }
         });
@@ -141,9 +143,11 @@ public final class PopModel implements Restores.Listener {
                         .add(restore));
     }
 
-    private static void judge(Popped popped, long nextMs, ClockModel clocks, String event, List<String> found) {
+    private static void judge(
+            Popped popped, @Nullable String ring, long nextMs, ClockModel clocks, String event, List<String> found) {
         // After a lost response, the SDK concludes from the invisible time that its acknowledgement has succeeded.
-        if (clocks.mayJump(popped.requestedMs, nextMs)) {
+        long jumpMs = clocks.maxJumpMs(ring, popped.requestedMs, nextMs);
+        if (jumpMs > 0 && nextMs + jumpMs >= popped.hiddenUntilMs) {
             return;
         }
         if (popped.acknowledged) {

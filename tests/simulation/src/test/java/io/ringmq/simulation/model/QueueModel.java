@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The content of queues, as readers have seen it. A message is known by its text. */
 public final class QueueModel implements Restores.Listener {
@@ -85,6 +86,12 @@ public final class QueueModel implements Restores.Listener {
     public boolean mayBeIn(String ring, String topic, String text) {
         List<Stored> found = copies(topic, text);
         return found.isEmpty() || found.stream().anyMatch(copy -> copy.queue.ring.equals(ring));
+    }
+
+    /** Returns the ring of a message that was read once and cannot have been deleted since its send, or else null. */
+    public @Nullable String ringOf(String topic, String text, long sentMs) {
+        List<Stored> found = copies(topic, text);
+        return found.size() == 1 && !mayBeDeleted(topic, sentMs) ? found.get(0).queue.ring : null;
     }
 
     /** Describes the gaps, and the offsets at which readers have seen different messages. */

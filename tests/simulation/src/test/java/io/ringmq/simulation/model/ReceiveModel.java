@@ -197,8 +197,8 @@ public final class ReceiveModel implements Model {
     /** The number of calls that may have acknowledged each message of an ordered group, or made it a dead letter. */
     private final Map<Position, Integer> settlements = new HashMap<>();
 
-    /** The time at which a later message was first delivered, for messages that no consumer had settled. */
-    private final Map<Position, Long> overtakenMs = new HashMap<>();
+    /** The first delivery of a later message, for messages that no consumer had settled. */
+    private final Map<Position, Handle> overtakers = new HashMap<>();
 
     private final List<Finding> forbidden = new ArrayList<>();
 
@@ -297,21 +297,24 @@ public final class ReceiveModel implements Model {
     /** An earlier message that no consumer has settled must have used up its attempts. */
     private void judgeOrder(Handle handle, List<Delivery> response) {
         Delivery delivery = handle.delivery;
-        if (overtakenMs.getOrDefault(position(delivery), NEVER) <= handle.receive.beganMs) {
-            forbid(handle, handle + " came after a later message of its queue");
-        }
         long nowMs = clock.getAsLong();
+        Handle later = overtakers.get(position(delivery));
+        if (later != null && later.receivedMs <= handle.receive.beganMs) {
+            forbidden.add(new Finding(
+                    handle + " came after a later message of its queue",
+                    () -> isExcused(handle, nowMs) || isExcused(later, nowMs)));
+        }
         for (long offset = 0; offset < delivery.offset; offset++) {
             Position earlier = new Position(delivery.queue, offset);
             if (settlements.getOrDefault(earlier, 0) == 0
                     && response.stream().map(ReceiveModel::position).noneMatch(earlier::equals)
                     && !handle.followsInBatch(earlier)
-                    && overtakenMs.putIfAbsent(earlier, nowMs) == null) {
+                    && overtakers.putIfAbsent(earlier, handle) == null) {
                 unexplained.add(new Finding(
                         handle + " has overtaken " + earlier,
                         () -> isExcused(handle, nowMs)
                                 || hasDeadLetter(earlier::equals, 0, nowMs)
-                                || isDeleted(earlier)));
+                                || mayBeSkipped(earlier, nowMs)));
             }
         }
     }
@@ -331,11 +334,14 @@ public final class ReceiveModel implements Model {
     /** Records a finding that depends on the duration of a handle's invisible time. */
     private void forbidIfTimed(Handle handle, String text) {
         long nowMs = clock.getAsLong();
+        // The renewals for a push consumer are not known.
+        long leftMs = handle.receive.invisibleMs == 0 ? 1 : handle.validUntilMs - nowMs;
         forbidden.add(new Finding(
                 text,
                 () -> isExcused(handle, nowMs)
                         || context.retention.isLost(handle.delivery.text)
-                        || context.clocks.mayJump(handle.receive.beganMs, nowMs)));
+                        || context.clocks.maxJumpMs(handle.delivery.queue.ring(), handle.receive.beganMs, nowMs)
+                                >= leftMs));
     }
 
     /** A batch may begin with a message that its response leaves out, because it is about to become a dead letter. */
@@ -356,8 +362,9 @@ public final class ReceiveModel implements Model {
     }
 
     private boolean isExcused(String text, QueueModel.Queue queue, long untilMs) {
-        long sinceMs = ordered ? 0 : sentMs.getOrDefault(text, 0L);
-        return group.firstResetMs(sinceMs) <= untilMs || context.restores.mayHaveLost(queue.ring(), sinceMs, untilMs);
+        long sinceMs = sentMs.getOrDefault(text, 0L);
+        return group.firstResetMs(queue.ring(), sinceMs) <= untilMs
+                || context.restores.mayHaveLost(queue.ring(), sinceMs, untilMs);
     }
 
     /** Returns whether such a dead letter was read, or its origin can no longer be found because a topic was deleted. */
@@ -371,10 +378,11 @@ public final class ReceiveModel implements Model {
                 .anyMatch(stored -> origin.test(new Position(stored.queue(), stored.offset())));
     }
 
-    private boolean isDeleted(Position position) {
+    private boolean mayBeSkipped(Position position, long atMs) {
         return queues.messages(group.topic).stream()
                 .filter(stored -> stored.queue().equals(position.queue) && stored.offset() == position.offset)
-                .anyMatch(stored -> context.retention.isLost(stored.text()));
+                .anyMatch(stored ->
+                        context.retention.isLost(stored.text()) || isExcused(stored.text(), position.queue, atMs));
     }
 
     private List<QueueModel.Stored> deadLetters(String text) {

@@ -123,6 +123,18 @@ class ReceiveModelTest {
     }
 
     @Test
+    void aResetExcusesOnlyTheOrderOfEarlierMessages() {
+        group.reset(QUEUE, 0, nowMs).acknowledged(0, nowMs);
+        model = model(true);
+        receive("a", 1_000, 1, 1);
+        assertNothingFound();
+
+        model = model(true);
+        receive("a", 1_000, 1, 1);
+        assertFound("has overtaken");
+    }
+
+    @Test
     void theFirstOrderedMessageStaysAcknowledged() {
         model = model(true);
         use(receive("a", 1_000, 0, 1), Action.ACKNOWLEDGE, Result.OK);

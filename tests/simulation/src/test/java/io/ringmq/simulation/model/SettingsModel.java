@@ -8,10 +8,21 @@ import java.util.TreeMap;
 
 /**
  * What a ring does under its changed settings: "Change settings of a running ring" in docs/reference/configuration.md.
- * Each method is given the settings that all running replicas had throughout a request.
+ * The result of a request comes with the settings that all running replicas had throughout it.
  */
 public final class SettingsModel implements Model {
     private final List<String> violations = new ArrayList<>();
+    private final Map<String, Map<String, String>> missing = new TreeMap<>();
+
+    /** Records that the operator asks a ring for settings that its leader does not have. */
+    public void requested(String ring, Map<String, String> settings) {
+        missing.put(ring, new TreeMap<>(settings));
+    }
+
+    /** Records that a ring's leader has the operator's settings. */
+    public void applied(String ring) {
+        missing.remove(ring);
+    }
 
     /** Records a send that was stored, or rejected as too large. */
     public void sent(Map<String, String> settings, int bodyBytes, boolean stored) {
@@ -64,6 +75,8 @@ public final class SettingsModel implements Model {
 
     @Override
     public Optional<String> pending() {
-        return Optional.empty();
+        return missing.entrySet().stream()
+                .findFirst()
+                .map(ring -> ring.getKey() + " does not have the settings " + ring.getValue());
     }
 }

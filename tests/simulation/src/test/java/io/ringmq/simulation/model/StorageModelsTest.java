@@ -112,6 +112,14 @@ class StorageModelsTest {
         assertEquals(
                 List.of("the budget offsets has 48 bytes, and a recount 0"),
                 new Recount(state(), 4).differences(figures, true));
+
+        figures.put("archive index", 64L);
+        figures.put("novelties", 0L);
+        assertEquals(
+                List.of(
+                        "the budget novelties has no recount",
+                        "the budget archive index has 64 bytes, and a recount 0"),
+                new Recount(state(), 4).differences(figures, false));
     }
 
     @Test

@@ -17,13 +17,13 @@ class TableModelsTest {
     private long order;
     private long nowMs;
     private int generation;
-    private int clockGuesses;
+    private long clockJumpMs;
     private long leaderSinceMs;
     private List<Moment.Restore> restores = List.of();
     private final TableModel table = new TableModel("t", List.of(KEY, "other"), this::now);
 
     private Moment now() {
-        return new Moment(order++, nowMs, generation, clockGuesses, leaderSinceMs, restores);
+        return new Moment(order++, nowMs, generation, clockJumpMs, leaderSinceMs, restores);
     }
 
     private void restore(Moment backup) {
@@ -177,14 +177,15 @@ class TableModelsTest {
         @Test
         void aLeaseDoesNotEndEarly() {
             lease(100);
-            nowMs = 99;
+            nowMs = 49;
+            clockJumpMs = 50;
             assertViolates(table, () -> table.seen(KEY, null, 2), "nothing can have removed");
         }
 
         @Test
         void aLeaderThatTrustsAWrongClockMayEndALeaseEarly() {
             lease(100);
-            clockGuesses++;
+            clockJumpMs = 100;
             read(null, 0);
             assertEquals(Optional.empty(), table.violation());
         }

@@ -66,7 +66,7 @@ public final class TableWrite {
     }
 
     boolean mayHaveExpired(Moment by) {
-        return ttlMs > 0 && (by.ms() >= begin.ms() + ttlMs || by.clockGuesses() != begin.clockGuesses());
+        return ttlMs > 0 && by.ms() + by.clockJumpMs() >= begin.ms() + begin.clockJumpMs() + ttlMs;
     }
 
     @Override

@@ -78,11 +78,13 @@ public final class TimerModel implements Restores.Listener {
             return sentMs + delayMs;
         }
 
-        private boolean isEarly(long seenMs, ClockModel clocks) {
+        private boolean isEarly(QueueModel.Stored copy, ClockModel clocks) {
+            long seenMs = copy.seenMs();
             boolean byWallClock = clocks.latestShownMs(sentMs, seenMs) < dueMs();
             return kind == Kind.ABSOLUTE
                     ? byWallClock
-                    : clocks.isEarly(sentMs, delayMs, seenMs) && (byWallClock || !mayFollowWallClock);
+                    : clocks.isEarly(copy.queue().ring(), sentMs, delayMs, seenMs)
+                            && (byWallClock || !mayFollowWallClock);
         }
 
         /** Returns whether the message certainly waited for an absolute time. */
@@ -121,7 +123,7 @@ public final class TimerModel implements Restores.Listener {
                 if (timed.recalled && (timed.once || timed.kind == Kind.ABSOLUTE)) {
                     found.add(copy + " was recalled");
                 }
-                if (timed.isEarly(copy.seenMs(), clocks)) {
+                if (timed.isEarly(copy, clocks)) {
                     found.add(copy + " with " + timed.kind + " is " + (timed.dueMs() - copy.seenMs()) + " ms early");
                 }
             }

@@ -99,7 +99,7 @@ public final class TransactionModel implements Restores.Listener {
             Set<End> ends = EnumSet.noneOf(End.class);
             ends.addAll(confirmed);
             rejectedMs.forEach((end, atMs) -> {
-                if (clocks.isEarly(sentMs, ALL_CHECKS_MS, atMs)) {
+                if (clocks.isEarly(ring, sentMs, ALL_CHECKS_MS, atMs)) {
                     ends.add(end.opposite());
                 }
             });
@@ -139,13 +139,13 @@ public final class TransactionModel implements Restores.Listener {
                 }
             }
             for (QueueModel.Stored abandoned : queues.copies(SET_ASIDE, text)) {
-                if (clocks.isEarly(half.sentMs, ALL_CHECKS_MS, abandoned.seenMs())) {
+                if (clocks.isEarly(abandoned.queue().ring(), half.sentMs, ALL_CHECKS_MS, abandoned.seenMs())) {
                     found.add(abandoned + " was set aside before its last check");
                 } else if (half.single && !copies.isEmpty()) {
                     found.add(abandoned + " was set aside, and has appeared as " + copies);
                 }
             }
-            if (clocks.isEarly(half.sentMs, FIRST_CHECK_MS, half.checkedMs)) {
+            if (clocks.isEarly(half.single ? half.ring : null, half.sentMs, FIRST_CHECK_MS, half.checkedMs)) {
                 found.add(text + " was checked after only " + (half.checkedMs - half.sentMs) + " ms");
             }
         });

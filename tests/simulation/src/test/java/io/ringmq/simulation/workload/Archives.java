@@ -24,9 +24,13 @@ import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.ClusterSettings;
 import io.ringmq.simulation.cluster.Scheduler;
 import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.simulation.fault.ClockSampler;
 import io.ringmq.simulation.model.ArchiveModel;
+import io.ringmq.simulation.model.ClockModel;
 import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
+import io.ringmq.simulation.model.RetentionModel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,10 +87,9 @@ public final class Archives implements Workload {
         scheduler = simulation.cluster.scheduler;
         ring = simulation.cluster.rings.get(0);
         client = simulation.cluster.rawClient("archivist");
-        // The ring may delete its log before a shorter retention has passed.
-        boolean mayEndEarly = simulation.hasFault("retention") || simulation.hasFault("wrong-clock");
-        long shortKeptMs = mayEndEarly ? 0 : SHORT.toMillis() - CLOCK_SKEW_MS;
-        addTopic(ARCHIVED, LONG, Long.MAX_VALUE);
+        ClockSampler.start(simulation);
+        long shortKeptMs = SHORT.toMillis() - CLOCK_SKEW_MS;
+        addTopic(ARCHIVED, LONG, ArchiveModel.ARCHIVED);
         addTopic("expiring", SHORT, shortKeptMs);
         addTopic(SWITCHED, LONG, shortKeptMs);
         simulation.model(Restores.class).onRestore(restore -> {
@@ -103,7 +106,12 @@ public final class Archives implements Workload {
             admin.topics().create(topic, TopicOptions.none().withQueues(QUEUES).withRetention(retention));
         }
         for (int id = 0; id < QUEUES; id++) {
-            ArchiveModel model = new ArchiveModel(topic + "/" + id, keptMs, retention.equals(SHORT));
+            ArchiveModel model = new ArchiveModel(
+                    new QueueModel.Queue(topic, ring.name, id),
+                    keptMs,
+                    retention.equals(SHORT),
+                    simulation.model(ClockModel.class),
+                    simulation.model(RetentionModel.class));
             queues.add(new Queue(topic, id, simulation.model(Models.class).add(model)));
         }
     }

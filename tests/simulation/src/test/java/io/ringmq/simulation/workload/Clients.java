@@ -53,7 +53,7 @@ public final class Clients {
      */
     static ClientRuntime ofPushConsumer(Simulation simulation, String machine, String group) {
         Scheduler scheduler = simulation.cluster.scheduler;
-        return simulation.cluster.sdk(machine, (request, result) -> {
+        return simulation.cluster.sdk(machine, (address, request, result) -> {
             if (SendAttempts.SENDS.contains(request.code())) {
                 String text = StandardCharsets.UTF_8
                         .decode(request.body().duplicate())
@@ -62,7 +62,7 @@ public final class Clients {
                 AtomicLong endedMs = new AtomicLong(Restores.NEVER);
                 result.thenRun(() -> endedMs.set(scheduler.millis()));
                 simulation.model(Restores.class).onRestore(restore -> {
-                    if (restore.mayHaveLost(beganMs, endedMs.get())) {
+                    if (isInRing(simulation, address, restore.ring()) && restore.mayHaveLost(beganMs, endedMs.get())) {
                         simulation
                                 .model(RetentionModel.class)
                                 .lost(new RetentionModel.Loss(text, group, Set.of(), false));
@@ -70,6 +70,13 @@ public final class Clients {
                 });
             }
         });
+    }
+
+    private static boolean isInRing(Simulation simulation, String address, String name) {
+        return simulation.cluster.rings.stream()
+                .filter(ring -> ring.name.equals(name))
+                .flatMap(ring -> ring.replicas.stream())
+                .anyMatch(replica -> replica.address().equals(address));
     }
 
     /** Returns an admin client, which the caller closes. */

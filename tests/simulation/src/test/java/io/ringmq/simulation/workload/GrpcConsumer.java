@@ -163,6 +163,7 @@ final class GrpcConsumer {
                 .map(response -> delivery(response.getMessage()))
                 .toList();
         deliveries.forEach(delivery -> trace("receives " + delivery));
+        deliveries.forEach(delivery -> owner.deadLetters.delivered(delivery.text(), delivery.attempt()));
         List<Task> tasks = owner.receives.received(receive, ring, deliveries).stream()
                 .map(handle -> new Task(receive, handle))
                 .toList();
@@ -287,6 +288,9 @@ final class GrpcConsumer {
         private void use(Handle handle, Action action, long invisibleMs, Consumer<Handle> then) {
             long untilMs = scheduler.millis() + invisibleMs;
             Use use = owner.receives.new Use(handle, action, invisibleMs);
+            if (action == Action.DEAD_LETTER) {
+                owner.deadLetters.requested(handle.delivery.text());
+            }
             if (popped != null && action != Action.ACKNOWLEDGE) {
                 popped.extending(untilMs);
             }

@@ -14,6 +14,7 @@ import io.ringmq.simulation.fault.ClockSampler;
 import io.ringmq.simulation.fault.ManagedGroup;
 import io.ringmq.simulation.fault.ManagedTopic;
 import io.ringmq.simulation.model.ClockModel;
+import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.GroupModel;
 import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.PopModel;
@@ -37,11 +38,13 @@ public final class GrpcGroup implements Workload {
     final boolean ordered;
     final FilterExpression filter;
     final ReceiveModel receives;
+    final DeadLetterModel deadLetters;
 
     private final int maxRetries;
     private final KeyedSends remotingSends;
     private final GrpcSends grpcSends;
     private final List<GrpcConsumer> members = new ArrayList<>();
+    private boolean hasRestartedMember;
 
     private GrpcGroup(Simulation simulation, String topic, boolean ordered, RandomGenerator random) {
         this.simulation = simulation;
@@ -64,7 +67,8 @@ public final class GrpcGroup implements Workload {
                 .deletable(group);
         simulation.cluster.rings.forEach(ring -> watchStart(ring, GroupModel.UNKNOWN));
         ClockSampler.start(simulation);
-        QueueTail.follow(simulation, group.deadLetterTopic(), 1, random);
+        deadLetters = simulation.model(Models.class).add(new DeadLetterModel(maxRetries));
+        QueueTail.follow(simulation, group.deadLetterTopic(), 1, this::readDeadLetter, random);
         ReceiveModel.Context context = new ReceiveModel.Context(
                 simulation.model(QueueModel.class),
                 simulation.model(ClockModel.class),
@@ -118,6 +122,13 @@ public final class GrpcGroup implements Workload {
         scheduler.after(WATCH_MS, () -> watchStart(ring, nextSinceMs));
     }
 
+    /** The dead letters of an ordered group do not count their attempts, which only a lost response can hide. */
+    private void readDeadLetter(String text, int attempts) {
+        if (!ordered || !(simulation.hasInjectedFault() || hasRestartedMember)) {
+            deadLetters.read(text, attempts);
+        }
+    }
+
     private static FilterExpression filter(FilterType type, String expression) {
         return FilterExpression.newBuilder()
                 .setType(type)
@@ -138,6 +149,7 @@ public final class GrpcGroup implements Workload {
             sendOverGrpc(random);
         }
         if (random.nextInt(1_000) == 0) {
+            hasRestartedMember = true;
             int member = random.nextInt(members.size());
             members.set(member, members.get(member).restart(random.nextBoolean()));
         }

@@ -77,7 +77,7 @@ public final class KeyedSends implements Workload {
         model = simulation.model(OrderModel.class);
         TopicOptions options = prioritized ? given.withType(TopicType.PRIORITY) : given;
         ProducerBuilder builder = Producer.builder()
-                .runtime(simulation.cluster.sdk("producer", attempts::began))
+                .runtime(simulation.cluster.sdk("producer", attempts))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .timeout(Duration.ofSeconds(random.nextInt(2, 20)))
                 .idempotent(retries == Retries.IDEMPOTENT);
@@ -121,9 +121,8 @@ public final class KeyedSends implements Workload {
     /** Excuses duplicates of a send that begins now after the window of deduplication, which a small heap or a wrong clock shortens. */
     static void excuseLateRetries(Simulation simulation, OrderModel.Send send) {
         long beganMs = simulation.cluster.scheduler.millis();
-        send.mayBeForgottenBy(atMs -> atMs - beganMs >= WINDOW_MS
-                || simulation.model(LimitsModel.class).wasSmallBy(atMs)
-                || simulation.model(ClockModel.class).mayJump(beganMs, atMs));
+        send.mayBeForgottenBy(atMs -> !simulation.model(ClockModel.class).isEarly(null, beganMs, WINDOW_MS, atMs)
+                || simulation.model(LimitsModel.class).wasSmall(beganMs, atMs));
     }
 
     /** Begins a send, and returns the text of its message. */

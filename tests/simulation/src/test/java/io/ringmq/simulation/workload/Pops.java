@@ -9,7 +9,9 @@ import io.ringmq.simulation.cluster.Scheduler;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.fault.ClockSampler;
 import io.ringmq.simulation.fault.ManagedGroup;
+import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.GroupModel;
+import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.PopModel;
 import io.ringmq.simulation.model.PopModel.Popped;
 import java.time.Duration;
@@ -34,7 +36,8 @@ public final class Pops implements Workload {
         group = simulation.model(GroupModel.class).add(TOPIC + "-group", TOPIC);
         maxRetries = random.nextInt(4);
         ManagedGroup.of(simulation, group.name).create(maxRetries).deletable(group);
-        QueueTail.follow(simulation, group.deadLetterTopic(), 1, random);
+        DeadLetterModel deadLetters = simulation.model(Models.class).add(new DeadLetterModel(maxRetries));
+        QueueTail.follow(simulation, group.deadLetterTopic(), 1, deadLetters::read, random);
         ClockSampler.start(simulation);
         sends.repeatAfterFaults(() -> send(random));
         for (String machine : List.of("consumer-0", "consumer-1")) {

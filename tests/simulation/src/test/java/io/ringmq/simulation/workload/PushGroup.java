@@ -16,7 +16,9 @@ import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.fault.ConsumerCrashes;
 import io.ringmq.simulation.fault.ManagedGroup;
 import io.ringmq.simulation.fault.ManagedTopic;
+import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.GroupModel;
+import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.Restores;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ public final class PushGroup implements Workload {
     private final boolean ordered;
     private final KeyedSends sends;
     private final GroupModel.Group group;
+    private final DeadLetterModel deadLetters;
     private final StartPosition start;
     private final boolean switches;
     private final boolean hasDeadLetters;
@@ -68,8 +71,9 @@ public final class PushGroup implements Workload {
         if (start == StartPosition.EARLIEST) {
             managed.deletable(group);
         }
+        deadLetters = simulation.model(Models.class).add(new DeadLetterModel(DeadLetterModel.DEFAULT_RETRIES));
         if (!ordered) {
-            QueueTail.follow(simulation, group.deadLetterTopic(), 1, random);
+            QueueTail.follow(simulation, group.deadLetterTopic(), 1, deadLetters::read, random);
         }
         join(random);
         cluster.scheduler.runFor(start == StartPosition.LATEST ? FIRST_COMMIT_MS : 0);
@@ -167,7 +171,8 @@ public final class PushGroup implements Workload {
         if (ordered) {
             builder.ordered().retryPause(Duration.ofMillis(200));
         } else if (hasDeadLetters) {
-            builder.maxReconsumeTimes(random.nextInt(2));
+            pushed.maxRetries = random.nextInt(2);
+            builder.maxReconsumeTimes(pushed.maxRetries);
         }
         if (random.nextBoolean()) {
             builder.zone(Simulation.oneOf(cluster.nodes, random).name);
@@ -182,6 +187,7 @@ public final class PushGroup implements Workload {
         private final String name;
         private final RandomGenerator random;
         private Runnable stop = () -> {};
+        private int maxRetries = DeadLetterModel.DEFAULT_RETRIES;
         private boolean crashed;
 
         PushMember(String machine, String name, RandomGenerator random) {
@@ -195,7 +201,11 @@ public final class PushGroup implements Workload {
                     && simulation.model(ConsumerCrashes.class).take()) {
                 hangAndCrash();
             }
-            return crashed ? ConsumeOutcome.CONSUMED : consume(name, message, random);
+            ConsumeOutcome outcome = crashed ? ConsumeOutcome.CONSUMED : consume(name, message, random);
+            if (outcome != ConsumeOutcome.CONSUMED && message.reconsumeTimes() >= maxRetries) {
+                deadLetters.requested(message.text());
+            }
+            return outcome;
         }
 
         private void hangAndCrash() {

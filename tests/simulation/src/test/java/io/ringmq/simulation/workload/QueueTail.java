@@ -23,6 +23,7 @@ import io.ringmq.simulation.model.Restores;
 import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.simulation.model.TransactionModel;
 import java.nio.charset.StandardCharsets;
+import java.util.function.ObjIntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +46,15 @@ public final class QueueTail {
     private final SimulatedRing ring;
     private final QueueModel.Queue queue;
     private final TopicMonitor monitor;
+    private final ObjIntConsumer<String> listener;
     private final RandomGenerator random;
 
-    private QueueTail(Simulation simulation, SimulatedRing ring, QueueModel.Queue queue, RandomGenerator random) {
+    private QueueTail(
+            Simulation simulation,
+            SimulatedRing ring,
+            QueueModel.Queue queue,
+            ObjIntConsumer<String> listener,
+            RandomGenerator random) {
         scheduler = simulation.cluster.scheduler;
         model = simulation.model(QueueModel.class);
         restores = simulation.model(Restores.class);
@@ -55,6 +62,7 @@ public final class QueueTail {
         monitor = TopicMonitor.of(simulation, queue.topic(), ring);
         this.ring = ring;
         this.queue = queue;
+        this.listener = listener;
         this.random = random;
         simulation.model(RetentionModel.class).onDeletion(message -> {
             if (message.queue().equals(queue) && message.topicId() == monitor.id()) {
@@ -84,9 +92,15 @@ public final class QueueTail {
 
     /** Follows the queues of a topic, which need not exist yet. */
     static void follow(Simulation simulation, String topic, int queues, RandomGenerator random) {
+        follow(simulation, topic, queues, (text, reconsumeTimes) -> {}, random);
+    }
+
+    /** Also passes the text and the {@code reconsumeTimes} of each message that is read to a listener. */
+    static void follow(
+            Simulation simulation, String topic, int queues, ObjIntConsumer<String> listener, RandomGenerator random) {
         for (SimulatedRing ring : simulation.cluster.rings) {
             for (int id = 0; id < queues; id++) {
-                new QueueTail(simulation, ring, new QueueModel.Queue(topic, ring.name, id), random).pull();
+                new QueueTail(simulation, ring, new QueueModel.Queue(topic, ring.name, id), listener, random).pull();
             }
         }
     }
@@ -139,6 +153,7 @@ public final class QueueTail {
         for (WireMessage message : MessageLayout.readAll(response.body().duplicate())) {
             String text = StandardCharsets.UTF_8.decode(message.body()).toString();
             model.read(queue, message.queueOffset(), text, scheduler.millis());
+            listener.accept(text, message.reconsumeTimes());
         }
         pull();
     }

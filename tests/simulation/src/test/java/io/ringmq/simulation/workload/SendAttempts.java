@@ -4,6 +4,7 @@ import io.ringmq.client.internal.Failures;
 import io.ringmq.client.producer.SendException;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.simulation.cluster.RequestObserver;
 import io.ringmq.simulation.model.MessageModel.Outcome;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
  * The attempts of one SDK producer, as the network sees them. A rejection means that the message is not stored "if no
  * earlier attempt lost its response", which the producer's exception does not say.
  */
-final class SendAttempts {
+final class SendAttempts implements RequestObserver {
     static final Set<Integer> SENDS =
             Set.of(RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE);
 
@@ -24,7 +25,8 @@ final class SendAttempts {
 
     private long count;
 
-    void began(Command request, CompletableFuture<Command> result) {
+    @Override
+    public void sent(String address, Command request, CompletableFuture<Command> result) {
         if (SENDS.contains(request.code())) {
             long number = count++;
             maybeStored.add(number);

@@ -30,7 +30,7 @@ public final class Sends implements Workload {
         scheduler = simulation.cluster.scheduler;
         recovery = new Recovery(simulation, "sends to " + TOPIC);
         producer = Producer.builder()
-                .runtime(simulation.cluster.sdk("producer", attempts::began))
+                .runtime(simulation.cluster.sdk("producer", attempts))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .idempotent(random.nextBoolean())
                 .compression(Simulation.oneOf(List.of(Compression.values()), random))
