@@ -73,6 +73,9 @@ class ClientMatrixIT {
     private static final Duration AFTERWARDS = Duration.ofSeconds(LONG ? 8 : 3);
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
+    /** The time in which the sends of the previous state end. A fault that interrupted them would count there. */
+    private static final Duration BEFORE_FAULT = Duration.ofMillis(500);
+
     /** The sample shares the processors with other tests. */
     private static final long SLACK_MS = LONG ? 0 : 3_000;
 
@@ -272,8 +275,9 @@ class ClientMatrixIT {
         System.out.println("matrix: " + column.title() + " from " + Instant.ofEpochMilli(from));
         long troubleMs = 0;
         try {
+            cluster.await().pause(BEFORE_FAULT);
             column.inject(harness, arena, column == MatrixColumn.REST ? AT_REST : FAULT);
-            troubleMs = cluster.await().clock().millis() - from;
+            troubleMs = cluster.await().clock().millis() - from - BEFORE_FAULT.toMillis();
             cluster.awaitAllRegistered();
             cluster.awaitLeaders();
             cluster.await().pause(AFTERWARDS);

@@ -28,6 +28,7 @@ record MatrixReport(Map<String, MatrixLog> books, List<State> states, Map<String
     /** Prints a summary and a table for each client, and saves them with the reasons of failures. */
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>(summary());
+        lines.addAll(callTimes());
         books.forEach((client, book) -> lines.addAll(table(client, book)));
         System.out.println(String.join("\n", lines));
         lines.add("\nWhy sends failed, each with the first message:\n");
@@ -41,6 +42,26 @@ record MatrixReport(Map<String, MatrixLog> books, List<State> states, Map<String
         List<String> lines = heading("The longest pause of each round", columns, MatrixColumn::title);
         longestPausesMs().forEach((kind, pauses) -> lines.add(row(kind, columns, column -> rounds(column, pauses))));
         return lines;
+    }
+
+    /** The longer a call takes, the likelier it is that a fault interrupts it. */
+    private List<String> callTimes() {
+        List<String> lines = heading("The median time of a successful call", states, State::name);
+        for (String mode : List.of("sync", "request")) {
+            lines.add(row(mode, states, state -> medianCallTime(mode, state)));
+        }
+        return lines;
+    }
+
+    private String medianCallTime(String mode, State state) {
+        long[] timesMs = books.values().stream()
+                .flatMap(book -> book.all().stream())
+                .filter(send -> send.way().equals(mode) && state.has(send))
+                .filter(send -> send.ending() == MatrixLog.Result.ACKNOWLEDGED)
+                .mapToLong(send -> send.endedMs() - send.begunMs())
+                .sorted()
+                .toArray();
+        return timesMs.length == 0 ? "-" : timesMs[timesMs.length / 2] + " ms";
     }
 
     private String rounds(MatrixColumn column, Map<State, Long> pausesMs) {
