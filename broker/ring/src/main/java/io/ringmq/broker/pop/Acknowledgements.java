@@ -25,7 +25,9 @@ final class Acknowledgements {
 
     void acknowledge(Call call, PopReceipt receipt, Outcome<Done> outcome) {
         DeliveryId deliveryId = receipt.deliveryId();
-        checks.requireQueue(deliveryId);
+        if (!checks.acceptsQueue(deliveryId, outcome)) {
+            return;
+        }
         PopChecks.requirePossible(receipt);
         propose(call, List.of(new Ack(deliveryId.batch(), List.of(receipt.offset()), deliveryId.inOrder())), outcome);
     }
@@ -36,12 +38,13 @@ final class Acknowledgements {
             throw PopChecks.invalid(
                     "a request acknowledges 1 to " + PopLimits.MAX_BATCH_ACKS + " batches, not " + receipts.size());
         }
-        propose(call, receipts.stream().map(this::ack).toList(), outcome);
+        if (receipts.stream().allMatch(batch -> checks.acceptsQueue(batch.deliveryId(), outcome))) {
+            propose(call, receipts.stream().map(Acknowledgements::ack).toList(), outcome);
+        }
     }
 
-    private Ack ack(BatchReceipt receipts) {
+    private static Ack ack(BatchReceipt receipts) {
         DeliveryId deliveryId = receipts.deliveryId();
-        checks.requireQueue(deliveryId);
         if (deliveryId.startOffset() < 0) {
             throw PopChecks.invalid("no message has the offset " + deliveryId.startOffset());
         }

@@ -52,7 +52,9 @@ public final class ChangeInvisibleTimeOperation
     public void run(Call call, Request request, Outcome<Result> outcome) {
         PopReceipt receipt = request.receipt();
         DeliveryId deliveryId = receipt.deliveryId();
-        checks.requireQueue(deliveryId);
+        if (!checks.acceptsQueue(deliveryId, outcome)) {
+            return;
+        }
         PopChecks.requireInvisible(request.invisibleMs(), 0);
         PopChecks.requirePossible(receipt);
         PopBatch batch = deliveryId.batch();

@@ -42,7 +42,9 @@ final class DeadLetterOperation implements Operation<PopReceipt, Done> {
 
     @Override
     public void run(Call call, PopReceipt receipt, Outcome<Done> outcome) {
-        checks.requireQueue(receipt.deliveryId());
+        if (!checks.acceptsQueue(receipt.deliveryId(), outcome)) {
+            return;
+        }
         PopChecks.requirePossible(receipt);
         proposals.requireDiskSpace();
         // Use a read barrier, so that a deposed leader does not report a message as resolved that its successor has

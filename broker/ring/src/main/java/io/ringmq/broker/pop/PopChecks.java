@@ -1,8 +1,10 @@
 package io.ringmq.broker.pop;
 
+import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.TopicConfig;
@@ -11,12 +13,14 @@ import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.message.GroupNames;
 import org.jspecify.annotations.Nullable;
 
-/** Validates requests about popped messages. Each check throws a {@link RefusedException} if it fails. */
+/** Validates requests about popped messages. A requirement throws a {@link RefusedException} if it fails. */
 final class PopChecks {
+    private final Proposals proposals;
     private final RingView view;
     private final TopicResolver topics;
 
-    PopChecks(RingView view, TopicResolver topics) {
+    PopChecks(Proposals proposals, RingView view, TopicResolver topics) {
+        this.proposals = proposals;
         this.view = view;
         this.topics = topics;
     }
@@ -44,8 +48,21 @@ final class PopChecks {
         }
     }
 
-    void requireQueue(DeliveryId deliveryId) {
-        requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId());
+    /**
+     * Checks the queue of a receipt. If that fails, returns false and refuses the outcome after a read barrier, because
+     * a deposed leader may lack a queue from which its successor delivers, and consumers take the refusal as final.
+     */
+    boolean acceptsQueue(DeliveryId deliveryId, Outcome<?> outcome) {
+        try {
+            requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId());
+            return true;
+        } catch (RefusedException unconfirmed) {
+            proposals.read(outcome, () -> {
+                requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId());
+                throw new RefusedException(Reason.BUSY, "topic " + deliveryId.topic() + " has just changed; try again");
+            });
+            return false;
+        }
     }
 
     private static void requireQueue(TopicConfig topic, int queueId, Reason reason) {

@@ -73,7 +73,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         RetryMigrationRecords moves = new RetryMigrationRecords(view, pops, stored, records, topics, budgets);
         handover = new RetryMigrator(proposals, view, revival, membership.consumers(), moves, runtime);
         membership.onSubscriptions(handover::subscribed);
-        checks = new PopChecks(view, topics);
+        checks = new PopChecks(proposals, view, topics);
         PopSelector selector = new PopSelector(view, pops, stored, ring.group().log()::endOffset, limits, times);
         PopReader reader = new PopReader(stored, ring.traffic());
         PopReplays replays = new PopReplays(proposals, pops, view, reader, polling, times);

@@ -30,7 +30,9 @@ final class RenewalOperation implements Operation<Renewal, Done> {
     public void run(Call call, Renewal renewal, Outcome<Done> outcome) {
         DeliveryId deliveryId = renewal.deliveryId();
         String clientId = renewal.clientId();
-        checks.requireQueue(deliveryId);
+        if (!checks.acceptsQueue(deliveryId, outcome)) {
+            return;
+        }
         PopChecks.requirePossible(new PopReceipt(deliveryId, deliveryId.startOffset()));
         PopChecks.requireClientId(clientId);
         boolean isHeld = !replays.unconfirmedOffsets(deliveryId.batch(), deliveryId.inOrder())

@@ -20,6 +20,9 @@ import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendRequest;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.raft.SoloRaftGroup;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
@@ -33,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +141,27 @@ class PopOperationsTest {
         call.run(pops.acknowledge(), new PopReceipt(batch.deliveryId(), 0)).result();
 
         assertEquals(1, leader.view().committedOffset("cg", "t", 1));
+    }
+
+    /** Consumers give up a handle whose queue is missing, but the next leader may have created that queue. */
+    @Test
+    void aDeposedLeaderDoesNotReportAQueueAsMissing() {
+        List<Function<PopReceipt, RecordingOutcome<?>>> uses = List.of(
+                this::acknowledge,
+                receipt -> change(receipt, 0),
+                receipt -> call.run(pops.deadLetter(), receipt),
+                receipt -> call.run(pops.renew(), new Renewal(receipt.deliveryId(), "client")),
+                receipt ->
+                        call.run(pops.acknowledgeAll(), List.of(new BatchReceipt(receipt.deliveryId(), List.of(0L)))));
+        int queueId = 2;
+        for (Function<PopReceipt, RecordingOutcome<?>> use : uses) {
+            PopReceipt receipt = new PopReceipt(new DeliveryId("cg", "t", queueId++, 0, 1, false), 0);
+            use.apply(receipt).refusal(Reason.ILLEGAL_QUEUE);
+
+            TopicConfig grown = TopicConfig.of("t", queueId, Permissions.READ_WRITE);
+            ((SoloRaftGroup) leader.group()).lagBehind(List.of(Records.putTopic(grown, false)));
+            use.apply(receipt).refusal(Reason.BUSY);
+        }
     }
 
     private RecordingOutcome<PopResult> pop(long waitMs, boolean inOrder) {
