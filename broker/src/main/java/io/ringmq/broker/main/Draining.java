@@ -4,6 +4,7 @@ import io.ringmq.broker.ring.Departure;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,28 +18,32 @@ final class Draining {
 
     private Draining() {}
 
-    /** Drains the rings, blocking for at most the given number of seconds. */
+    /** Drains the rings, blocking for at most the given number of seconds, and one more for replies. */
     static void drain(List<Departure> rings, int seconds) {
         if (seconds == 0) {
             return;
         }
+        while (!poll(rings, Departure::prepare)) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
         rings.forEach(Departure::begin);
-        if (!areOver(rings, seconds)) {
+        Predicate<Departure> isOver = ring -> ring.isOver(TimeUnit.SECONDS.toMillis(seconds));
+        if (!poll(rings, isOver)) {
             LOG.info(
                     "this node transfers its leaderships and serves its clients for up to {} s more"
                             + " (stopDrainSec), until they have new routes",
                     seconds);
         }
-        while (!areOver(rings, seconds)) {
+        while (!poll(rings, isOver)) {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
-    /** Polls every ring without short-circuiting, because a ring removes itself from the routes when it is polled. */
-    private static boolean areOver(List<Departure> rings, int seconds) {
+    /** Polls every ring without short-circuiting, because a ring takes the steps of its departure when it is polled. */
+    private static boolean poll(List<Departure> rings, Predicate<Departure> step) {
         boolean all = true;
         for (Departure ring : rings) {
-            all &= ring.isOver(TimeUnit.SECONDS.toMillis(seconds));
+            all &= step.test(ring);
         }
         return all;
     }

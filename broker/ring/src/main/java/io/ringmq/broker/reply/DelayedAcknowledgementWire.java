@@ -13,7 +13,9 @@ import io.ringmq.remoting.transport.Responder;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,25 +25,45 @@ import org.jspecify.annotations.Nullable;
  * not notice the delay. Thread-safe.
  */
 final class DelayedAcknowledgementWire {
-    static final long MAX_DELAY_MS = 1_000;
+    /** How long after an acknowledged request a stop waits for its reply. */
+    static final long REPLY_WAIT_MS = 1_000;
+
+    /** That wait, and the time in which a balancer notices the stop. */
+    static final long MAX_DELAY_MS = REPLY_WAIT_MS + 1_000;
+
+    private static final int SLOTS = 1_024;
+
+    /** The uptime until which a reply is awaited, by the hash of its correlation id. A collision may end a wait early. */
+    private final AtomicLongArray awaitedUntilMs = new AtomicLongArray(SLOTS);
 
     /** The requests without a response, by correlation id. Their bytes count against their connections' limits. */
     private final Map<String, DelayingResponder> waiting = new ConcurrentHashMap<>();
 
-    private final BooleanSupplier expectsDisconnect;
+    private final boolean isBehindBalancer;
     private final Timer timer;
+    private final LongSupplier uptimeMs;
+    private volatile boolean expectsDisconnect;
 
-    DelayedAcknowledgementWire(BooleanSupplier expectsDisconnect, Timer timer) {
-        this.expectsDisconnect = expectsDisconnect;
+    DelayedAcknowledgementWire(boolean isBehindBalancer, Timer timer, LongSupplier uptimeMs) {
+        this.isBehindBalancer = isBehindBalancer;
         this.timer = timer;
+        this.uptimeMs = uptimeMs;
+        IntStream.range(0, SLOTS).forEach(slot -> awaitedUntilMs.set(slot, Long.MIN_VALUE));
+    }
+
+    /** Delays acknowledgements from now on, and returns whether the wait for the replies to earlier requests is over. */
+    boolean prepareDisconnect() {
+        expectsDisconnect = true;
+        long nowMs = uptimeMs.getAsLong();
+        return IntStream.range(0, SLOTS).allMatch(slot -> awaitedUntilMs.get(slot) <= nowMs);
     }
 
     /** Passes a request message, which must come from its requester, to the handler of sends. */
     void handle(Command request, Responder responder, RequestHandler send) {
-        boolean delays =
-                !request.isOneway() && !LeaderFields.isRedirectable(request) && expectsDisconnect.getAsBoolean();
-        String id = delays ? correlationId(request) : null;
-        if (id == null) {
+        boolean mayBeCut = isBehindBalancer && !request.isOneway() && !LeaderFields.isRedirectable(request);
+        String id = mayBeCut ? correlationId(request) : null;
+        if (id == null || !expectsDisconnect) {
+            awaitReply(id, uptimeMs.getAsLong() + REPLY_WAIT_MS);
             send.handle(request, responder);
             return;
         }
@@ -61,13 +83,20 @@ final class DelayedAcknowledgementWire {
      */
     RequestHandler releasing(RequestHandler replies) {
         return (reply, responder) -> {
-            String id = waiting.isEmpty() ? null : correlationId(reply);
+            String id = isBehindBalancer ? correlationId(reply) : null;
+            awaitReply(id, Long.MIN_VALUE);
             DelayingResponder delayed = id == null ? null : waiting.get(id);
             if (delayed != null) {
                 delayed.release();
             }
             replies.handle(reply, responder);
         };
+    }
+
+    private void awaitReply(@Nullable String id, long untilMs) {
+        if (id != null) {
+            awaitedUntilMs.set(Math.floorMod(id.hashCode(), SLOTS), untilMs);
+        }
     }
 
     private static @Nullable String correlationId(Command send) {

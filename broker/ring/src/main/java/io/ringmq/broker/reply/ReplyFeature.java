@@ -13,7 +13,6 @@ import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.RequestHandler;
-import java.util.function.BooleanSupplier;
 
 /**
  * Implements request-reply messaging. A reply is delivered to the client that waits for it, whichever node of the
@@ -21,6 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class ReplyFeature implements Feature {
     private final RequestHandler reply;
+    private final DelayedAcknowledgementWire acknowledgements;
     private final RequesterTrackingWire requesters;
 
     public ReplyFeature(
@@ -30,10 +30,9 @@ public final class ReplyFeature implements Feature {
             GroupMembers membership,
             MemberAddresses members,
             Throttle throttle,
-            BooleanSupplier isStopping,
             RingRuntime runtime) {
-        DelayedAcknowledgementWire acknowledgements = new DelayedAcknowledgementWire(
-                () -> identity.ringAddress() != null && isStopping.getAsBoolean(), runtime.timer());
+        acknowledgements =
+                new DelayedAcknowledgementWire(identity.ringAddress() != null, runtime.timer(), runtime.uptimeMs());
         reply = acknowledgements.releasing(TraceFields.withTraceFields(new ReplyHandler(
                 membership,
                 view,
@@ -49,6 +48,11 @@ public final class ReplyFeature implements Feature {
     public void register(FeatureHandlers table) {
         table.on(RequestCode.SEND_REPLY_MESSAGE, reply);
         table.on(RequestCode.SEND_REPLY_MESSAGE_V2, reply);
+    }
+
+    /** See {@link DelayedAcknowledgementWire#prepareDisconnect}. */
+    public boolean prepareDisconnect() {
+        return acknowledgements.prepareDisconnect();
     }
 
     /** Wraps a send handler so that it records, from request messages, which clients wait for replies. */

@@ -48,6 +48,7 @@ public final class Departure implements Candidacy {
     private final Candidacy candidacy;
     private final Runnable leaveRoutes;
     private final BooleanSupplier hasRequesters;
+    private final BooleanSupplier prepareDisconnect;
     private final LongSupplier uptimeMs;
 
     /**
@@ -76,11 +77,13 @@ public final class Departure implements Candidacy {
             Candidacy candidacy,
             Runnable leaveRoutes,
             BooleanSupplier hasRequesters,
+            BooleanSupplier prepareDisconnect,
             LongSupplier uptimeMs) {
         this.group = group;
         this.candidacy = candidacy;
         this.leaveRoutes = leaveRoutes;
         this.hasRequesters = hasRequesters;
+        this.prepareDisconnect = prepareDisconnect;
         this.uptimeMs = uptimeMs;
         lastUsedMs = uptimeMs.getAsLong();
     }
@@ -157,6 +160,11 @@ public final class Departure implements Candidacy {
     private boolean isLedByAnother() {
         RaftPeer leader = group.leader();
         return leader != null && !leader.equals(group.self());
+    }
+
+    /** Prepares for a balancer to cut the connections. The caller polls this until it is true, and then calls {@link #begin}. */
+    public boolean prepare() {
+        return prepareDisconnect.getAsBoolean();
     }
 
     /** Starts the leadership transfer before the process ends. The caller must then poll {@link #isOver}. */

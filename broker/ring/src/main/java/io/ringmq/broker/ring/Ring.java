@@ -16,6 +16,7 @@ import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.pull.ZoneReplicas;
 import io.ringmq.broker.registration.NotifyingCandidacy;
 import io.ringmq.broker.registration.RingRegistration;
+import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.retention.BackupHold;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -94,7 +95,13 @@ public final class Ring implements AutoCloseable {
                 .toList();
 
         Candidacy notifying = new NotifyingCandidacy(group.candidacy(), registration::announceChange);
-        departure = new Departure(group, notifying, registration::stop, features::hasRequesters, runtime.uptimeMs());
+        departure = new Departure(
+                group,
+                notifying,
+                registration::stop,
+                features::hasRequesters,
+                feature(ReplyFeature.class)::prepareDisconnect,
+                runtime.uptimeMs());
         handlers =
                 departure.watching(SystemNameGuard.guard(features.handlers())).answeringOneway();
     }

@@ -235,7 +235,6 @@ final class RingFeatures {
                 membership,
                 MemberAddresses.of(group, identity.ringName()),
                 ring.throttle(),
-                () -> group.candidacy().reasons().contains(Departure.STOPPING),
                 runtime);
     }
 

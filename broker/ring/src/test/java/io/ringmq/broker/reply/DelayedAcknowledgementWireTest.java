@@ -1,5 +1,8 @@
 package io.ringmq.broker.reply;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.ManualTimer;
 import io.ringmq.broker.twin.Reply;
@@ -31,7 +34,7 @@ class DelayedAcknowledgementWireTest {
 
     @Test
     void stoppingNodeAcknowledgesARequestJustBeforeItsReplyOrAfterATimeout() {
-        ring.ring().departure().begin();
+        assertTrue(ring.ring().departure().prepare());
         Reply replied = ring.send("t", "question", properties("a"));
         Reply ignored = ring.send("t", "question", properties("b"));
         replied.assertPending();
@@ -49,8 +52,29 @@ class DelayedAcknowledgementWireTest {
     }
 
     @Test
+    void stopWaitsForTheReplyToAnAcknowledgedRequest() {
+        ring.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
+        assertFalse(ring.ring().departure().prepare());
+        ring.send("t", "question", properties("b")).assertPending();
+
+        ring.handle(RequestCode.SEND_REPLY_MESSAGE, TestRing.sendHeader("DefaultCluster_REPLY_TOPIC", properties("a")));
+
+        assertTrue(ring.ring().departure().prepare());
+    }
+
+    @Test
+    void stopDoesNotWaitLongForAReply() {
+        ring.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
+        ring.timer.advance(DelayedAcknowledgementWire.REPLY_WAIT_MS - 1);
+        assertFalse(ring.ring().departure().prepare());
+
+        ring.timer.advance(1);
+        assertTrue(ring.ring().departure().prepare());
+    }
+
+    @Test
     void refusalsOrdinaryMessagesAndTheSdkAreNotDelayed() {
-        ring.ring().departure().begin();
+        assertTrue(ring.ring().departure().prepare());
         ring.send("t", "news", "").response(ResponseCode.SUCCESS);
         Command request = Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", properties("a")));
         ring.handle(LeaderFields.redirectable(request), ring.connection).response(ResponseCode.SUCCESS);
@@ -62,7 +86,7 @@ class DelayedAcknowledgementWireTest {
         ring.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
         try (TestRing direct = new TestRing()) {
             direct.createTopic("t", 1);
-            direct.ring().departure().begin();
+            assertTrue(direct.ring().departure().prepare());
             direct.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
         }
     }

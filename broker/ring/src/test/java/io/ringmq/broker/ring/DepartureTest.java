@@ -88,7 +88,7 @@ class DepartureTest {
             }
         };
         ((SoloRaftGroup) ring.group()).leave();
-        Departure leaving = new Departure(ring.group(), slow, () -> {}, () -> false, () -> 0);
+        Departure leaving = new Departure(ring.group(), slow, () -> {}, () -> false, () -> true, () -> 0);
         leaving.begin();
         assertFalse(leaving.isOver(DRAIN_MS), "to close now would leave the ring to an election");
         handedOver.complete(null);

@@ -25,8 +25,7 @@ public final class PlannedStop {
         this.node = node;
         this.drainMs = drainMs;
         departing = running();
-        departing.forEach(ring -> ring.departure().begin());
-        poll();
+        prepare();
     }
 
     /** A fault that stops one node or all, and starts them at its end. */
@@ -46,6 +45,16 @@ public final class PlannedStop {
                 .map(Replica::ring)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    private void prepare() {
+        List<Ring> rings = running().stream().filter(departing::contains).toList();
+        if (rings.stream().map(ring -> ring.departure().prepare()).toList().contains(false)) {
+            scheduler.after(POLL_MS, this::prepare);
+        } else {
+            rings.forEach(ring -> ring.departure().begin());
+            poll();
+        }
     }
 
     private void poll() {
