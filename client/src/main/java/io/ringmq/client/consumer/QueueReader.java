@@ -106,6 +106,12 @@ final class QueueReader implements QueueDelivery.ProgressListener {
         return committing;
     }
 
+    /** Gives up the lease, and waits for a commit in flight, which the queue's next holder would take for a reset. */
+    CompletableFuture<Void> endCommits() {
+        lease.revoke();
+        return committing;
+    }
+
     @Override
     public void done(PulledMessages pulled, int from, int to) {
         OffsetTracker tracker = Objects.requireNonNull(offsets);

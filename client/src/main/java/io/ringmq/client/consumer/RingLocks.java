@@ -164,6 +164,7 @@ final class RingLocks {
             reader.stop()
                     .thenComposeAsync(nothing -> reader.commit(), context.thread())
                     .thenComposeAsync(nothing -> reader.commit(), context.thread())
+                    .thenComposeAsync(nothing -> reader.endCommits(), context.thread())
                     .thenRunAsync(() -> onReaderStopped(claim, Stage.UNLOCKING), context.thread());
         }
     }

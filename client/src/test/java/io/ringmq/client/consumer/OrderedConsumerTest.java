@@ -20,8 +20,10 @@ import io.ringmq.remoting.transport.Responder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -289,6 +291,25 @@ class OrderedConsumerTest extends ConsumerFixture {
         int sent = attempts.get();
         release.countDown();
         assertEquals(1, sent);
+    }
+
+    /** The periodic commit falls due while the handover's last commit is retried. */
+    @Test
+    void noCommitFollowsTheUnlock() throws Exception {
+        BlockingQueue<Command> late = new LinkedBlockingQueue<>();
+        broker.node().on(RequestCode.UPDATE_CONSUMER_OFFSET, (request, responder) -> {
+            if (committedAtUnlock.isDone()) {
+                late.add(request);
+            }
+            boolean isStart = UpdateConsumerOffsetHeader.parse(request).offset() == 0;
+            responder.reply(request.reply(isStart ? ResponseCode.SUCCESS : ResponseCode.SERVICE_NOT_AVAILABLE, null));
+        });
+        startAndBlockInFirstOf("a");
+        broker.addMember("!");
+        release.countDown();
+
+        committedAtUnlock.get();
+        assertNull(late.poll(1, TimeUnit.SECONDS));
     }
 
     @Test
