@@ -5,6 +5,7 @@ import io.ringmq.client.route.TopicRouting;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.header.ZoneFields;
 import io.ringmq.remoting.protocol.Command;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +70,8 @@ public final class ZonePulls {
 
     /**
      * Sends a pull like {@link LeaderCalls#call}, with {@linkplain CallLimits#inBackground background} limits. An
-     * attempt at a suggested replica does not count against the limits.
+     * attempt at a suggested replica does not count against the limits. Only the first attempt commits an offset, because
+     * another member may have the queue by the time of a retry.
      */
     public CompletableFuture<Command> pull(CallLimits limits, MessageQueue queue, Command pull) {
         long epoch = epochs.getOrDefault(queue, 0L);
@@ -117,7 +120,10 @@ public final class ZonePulls {
     }
 
     private CompletableFuture<Command> atLeader(CallLimits limits, MessageQueue queue, Command request) {
-        return calls.call(limits.inBackground(), queue.topic(), new Target(queue.brokerName(), request));
+        AtomicBoolean isRetry = new AtomicBoolean();
+        Target.Source source = (routing, avoided) -> new Target(
+                queue.brokerName(), isRetry.getAndSet(true) ? PullMessageHeader.withoutCommit(request) : request);
+        return calls.call(limits.inBackground(), refresh -> calls.route(queue.topic(), refresh), source);
     }
 
     private CompletableFuture<Command> at(
@@ -135,7 +141,7 @@ public final class ZonePulls {
                     if (response == null || LeaderCalls.UNAVAILABLE.contains(response.code())) {
                         avoid(address, response == null ? String.valueOf(failure) : response.remark());
                     }
-                    return atLeader(limits, queue, request);
+                    return atLeader(limits, queue, PullMessageHeader.withoutCommit(request));
                 })
                 .thenCompose(Function.identity());
     }

@@ -137,7 +137,7 @@ final class GroupRequests {
 
     /**
      * Pulls messages from the next offset, or waits for some. The pull also commits the group's offset, except for an
-     * ordered consumer: a pull is retried for a long time, and could move the offset back after another member has
+     * ordered consumer: a pull may arrive late, and could move the offset back after another member has
      * taken the queue.
      *
      * @param maxMessages the free buffer capacity in messages

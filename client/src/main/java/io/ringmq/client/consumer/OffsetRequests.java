@@ -18,6 +18,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends the requests that query and commit offsets. The returned futures fail with a {@link ClientException}.
@@ -50,13 +51,23 @@ final class OffsetRequests {
      * arrive after a reset or a restore has moved the consumer back.
      */
     CompletableFuture<Command> store(String group, MessageQueue queue, LongSupplier offset) {
+        return store(group, queue, offset, UnaryOperator.identity());
+    }
+
+    private CompletableFuture<Command> store(
+            String group, MessageQueue queue, LongSupplier offset, UnaryOperator<Command> mark) {
         Target.Source source = (routing, avoided) -> {
             Header header = new UpdateConsumerOffsetHeader(group, queue.topic(), queue.queueId(), offset.getAsLong());
             Command commit = Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header);
-            return new Target(queue.brokerName(), LeaderFields.redirectable(commit));
+            return new Target(queue.brokerName(), LeaderFields.redirectable(mark.apply(commit)));
         };
         return calls.call(GroupRequests.LIMITS, refresh -> calls.route(queue.topic(), refresh), source)
                 .thenApply(GroupRequests::successful);
+    }
+
+    /** Commits a new group's start, unless another member or a reset has given the group an offset meanwhile. */
+    CompletableFuture<Command> storeStart(String group, MessageQueue queue, long offset) {
+        return store(group, queue, () -> offset, UpdateConsumerOffsetHeader::ifAbsent);
     }
 
     /** Returns the offset of the oldest message. */

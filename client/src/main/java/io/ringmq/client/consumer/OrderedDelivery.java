@@ -139,6 +139,10 @@ final class OrderedDelivery implements QueueDelivery {
             done(call);
             return;
         }
+        if (!lease.isHeld() || isDropped(call)) {
+            requeue(call, index);
+            return;
+        }
         context.redelivery()
                 .sendToDeadLetters(queue, call.pulled().get(index))
                 .whenCompleteAsync(
@@ -150,7 +154,8 @@ final class OrderedDelivery implements QueueDelivery {
                                         "{} could not be sent to the dead-letter topic yet, and its queue is blocked: {}",
                                         call,
                                         failure.toString());
-                                onDeadLetterFailure(call, index);
+                                requeue(call, index);
+                                progress.stalled();
                             }
                         },
                         context.thread());
@@ -160,10 +165,19 @@ final class OrderedDelivery implements QueueDelivery {
      * Requeues the rest of a call as a separate entry. Otherwise the next call would include messages that have not
      * failed.
      */
-    private synchronized void onDeadLetterFailure(ListenerCall call, int index) {
+    private synchronized void requeue(ListenerCall call, int index) {
+        boolean isDropped = isDropped(call);
         progress.done(call.pulled(), call.from(), index);
         end(call, call.to(), 0, WAIT_MS);
-        waiting.addFirst(call.part(index, call.to()));
+        if (!isDropped) {
+            waiting.addFirst(call.part(index, call.to()));
+        }
+    }
+
+    /** Returns whether a reset has dropped the pull response of the call in progress. */
+    private synchronized boolean isDropped(ListenerCall call) {
+        ListenerCall first = waiting.peek();
+        return first == null || !first.pulled().equals(call.pulled());
     }
 
     /**
@@ -173,10 +187,8 @@ final class OrderedDelivery implements QueueDelivery {
      * @param failures the failure count of the call that starts at that index
      */
     private synchronized void end(ListenerCall call, int next, int failures, long waitMs) {
-        ListenerCall first = waiting.peek();
-        // If this does not hold, a reset has dropped the pull response.
-        if (first != null && first.pulled().equals(call.pulled())) {
-            waiting.remove();
+        if (!isDropped(call)) {
+            ListenerCall first = waiting.remove();
             if (next < first.to()) {
                 waiting.addFirst(new ListenerCall(queue, first.pulled(), next, first.to(), failures, lease.epoch()));
             }

@@ -237,7 +237,7 @@ public final class StartOffsets {
             if (group == null || offset == null) {
                 return CompletableFuture.completedFuture(null);
             }
-            return requests.store(group, queue, () -> offset)
+            return requests.storeStart(group, queue, offset)
                     .thenRun(() -> unstored.remove(queue))
                     .whenComplete((nothing, failure) -> {
                         if (failure != null) {

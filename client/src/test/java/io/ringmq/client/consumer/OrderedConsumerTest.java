@@ -313,6 +313,34 @@ class OrderedConsumerTest extends ConsumerFixture {
     }
 
     @Test
+    void aResetDropsAMessageWhoseDeadLetterFails() throws Exception {
+        CompletableFuture<Runnable> reset = new CompletableFuture<>();
+        broker.beforePull((request, responder, pull) -> pull.queueOffset() == 1
+                && reset.complete(() -> responder.reply(request.reply(ResponseCode.PULL_OFFSET_MOVED, null)
+                        .withHeader(new PullMessageResponseHeader(0, 2, 0, 3)))));
+        CompletableFuture<Boolean> moved = new CompletableFuture<>();
+        broker.node()
+                .on(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        (request, responder) ->
+                                moved.thenRun(() -> responder.reply(request.reply(ResponseCode.NO_PERMISSION, null))));
+        store("a");
+        open(ordered()
+                .maxReconsumeTimes(0)
+                .listener(message -> failing(message, "a", 9))
+                .start());
+        await(() ->
+                reset.isDone() && !requests(RequestCode.CONSUMER_SEND_MSG_BACK).isEmpty());
+        store("b", "c");
+        reset.get().run();
+        await(() -> requests(RequestCode.PULL_MESSAGE).size() >= 4);
+
+        moved.complete(true);
+
+        assertEquals(List.of("a0", "c0"), next(2));
+    }
+
+    @Test
     void aResetUnblocksAQueueWithAFullBuffer() throws Exception {
         resetBehindAMessageThatFails(ordered().buffer(2, 1 << 20));
     }

@@ -9,6 +9,7 @@ import io.ringmq.client.compression.Compression;
 import io.ringmq.client.fake.FakeBroker;
 import io.ringmq.client.fake.FakeNode;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests a consumer against an in-memory broker and nameserver on loopback. */
@@ -48,6 +50,28 @@ class PushConsumerTest extends ConsumerFixture {
         consumer.close();
         assertEquals(2L, broker.committed());
         assertEquals(1, broker.node().requests(RequestCode.UNREGISTER_CLIENT).size());
+    }
+
+    @Test
+    void neitherTheStartOffsetNorARetriedPullCanUndoAnotherMembersCommit() throws Exception {
+        route();
+        AtomicInteger pulls = new AtomicInteger();
+        broker.beforePull((request, responder, pull) -> {
+            if (pulls.incrementAndGet() == 1) {
+                responder.reply(request.reply(ResponseCode.SERVICE_NOT_AVAILABLE, null));
+            }
+            return true;
+        });
+        open(member().subscribe("T", "*").start());
+        await(() -> pulls.get() == 2);
+
+        assertTrue(UpdateConsumerOffsetHeader.isIfAbsent(
+                requests(RequestCode.UPDATE_CONSUMER_OFFSET).get(0)));
+        assertEquals(
+                List.of(true, false),
+                requests(RequestCode.PULL_MESSAGE).stream()
+                        .map(pull -> PullMessageHeader.parse(pull).has(PullMessageHeader.COMMIT_OFFSET))
+                        .toList());
     }
 
     @Test

@@ -42,6 +42,17 @@ public final class OffsetHeaders {
             int queueId,
             @Wire("commitOffset") long offset)
             implements Header {
+        private static final String IF_ABSENT = "ifAbsent";
+
+        /** Marks a commit that must not replace an offset. Apache RocketMQ and releases before 0.3 ignore the mark. */
+        public static Command ifAbsent(Command commit) {
+            return commit.withField(IF_ABSENT, "true");
+        }
+
+        public static boolean isIfAbsent(Command commit) {
+            return "true".equals(commit.fields().get(IF_ABSENT));
+        }
+
         public static UpdateConsumerOffsetHeader parse(Command command) {
             return HeaderReader.read(command, UpdateConsumerOffsetHeader.class);
         }

@@ -72,6 +72,12 @@ public final class PullHeaders {
                     && (new HeaderReader(pull).integer("sysFlag") & (COMMIT_OFFSET | SUBSCRIPTION)) == SUBSCRIPTION;
         }
 
+        /** Returns a copy of a pull that commits nothing. */
+        public static Command withoutCommit(Command pull) {
+            return pull.withField(
+                    "sysFlag", Long.toString(new HeaderReader(pull).number("sysFlag", 0) & ~COMMIT_OFFSET));
+        }
+
         /** Returns whether a bit such as {@link #SUSPEND} is set in sysFlag. */
         public boolean has(int bit) {
             return (sysFlag & bit) != 0;

@@ -26,6 +26,7 @@ import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.EarliestStoreTimeResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryCorrectionOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueueOffsetHeader;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -140,7 +141,10 @@ public final class OffsetFeature implements Feature {
         RemotingCall call = new RemotingCall(request, responder);
         OffsetOperations.Commit commit = OffsetWire.commit(request);
         Outcome<Long> outcome = call.responding(done -> request.reply(ResponseCode.SUCCESS, null));
-        if (LeaderFields.isUnawaited(request)) {
+        if (UpdateConsumerOffsetHeader.isIfAbsent(request)
+                && view.committedOffset(commit.group(), commit.topic(), commit.queueId()) >= 0) {
+            outcome.done(commit.offset());
+        } else if (LeaderFields.isUnawaited(request)) {
             offsets.commitUnawaited(call, commit, outcome);
         } else if (!LeaderFields.isRelayed(request)) {
             offsets.commit(call, commit, outcome);

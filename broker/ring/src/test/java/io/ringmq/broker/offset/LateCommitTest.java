@@ -107,6 +107,18 @@ class LateCommitTest {
         assertEquals(0, Math.max(0, leader.view().committedOffset("cg", "t", 0)));
     }
 
+    @Test
+    void startOffsetIsStoredOnlyWhileTheGroupHasNone() {
+        for (long start : new long[] {2, 0, OLD_POSITION}) {
+            UpdateConsumerOffsetHeader header = new UpdateConsumerOffsetHeader("cg", "t", 0, start);
+            leader.handle(
+                    UpdateConsumerOffsetHeader.ifAbsent(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, header)));
+            leader.timer.advance(100);
+
+            assertEquals(2, leader.view().committedOffset("cg", "t", 0));
+        }
+    }
+
     private void assertIgnored(Command relayed) {
         readFromTheStart(leader);
         leader.handle(relayed).response(ResponseCode.SUCCESS);
