@@ -62,6 +62,7 @@ public final class SoloRaftGroup implements RaftGroup {
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
     private volatile boolean losesNextResult;
+    private volatile boolean deposed;
     private @Nullable Runnable first;
     private List<FrameSource> replicas = List.of();
 
@@ -165,6 +166,11 @@ public final class SoloRaftGroup implements RaftGroup {
         applier.leaderChanged(null, term);
     }
 
+    /** Fails read barriers from now on, like a leader that does not know of its successor yet. */
+    public void depose() {
+        deposed = true;
+    }
+
     /** Lags behind an entry that is committed, until the next read barrier. */
     public void lagBehind(List<? extends ProposedRecord> records) {
         lacking = records;
@@ -217,7 +223,7 @@ public final class SoloRaftGroup implements RaftGroup {
             replicate(lacking);
             lacking = List.of();
         }
-        return leader() != null
+        return leader() != null && !deposed
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(
                         new ReadBarrierException(ReadBarrierException.Reason.NO_LEADER, "group " + name));

@@ -48,21 +48,10 @@ final class PopChecks {
         }
     }
 
-    /**
-     * Checks the queue of a receipt. If that fails, returns false and refuses the outcome after a read barrier, because
-     * a deposed leader may lack a queue from which its successor delivers, and consumers take the refusal as final.
-     */
+    /** Checks the queue of a receipt, and refuses the outcome if it returns false; see {@link Proposals#meets}. */
     boolean acceptsQueue(DeliveryId deliveryId, Outcome<?> outcome) {
-        try {
-            requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId());
-            return true;
-        } catch (RefusedException unconfirmed) {
-            proposals.read(outcome, () -> {
-                requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId());
-                throw new RefusedException(Reason.BUSY, "topic " + deliveryId.topic() + " has just changed; try again");
-            });
-            return false;
-        }
+        return proposals.meets(
+                () -> requireQueue(deliveryId.group(), deliveryId.topic(), deliveryId.queueId()), outcome);
     }
 
     private static void requireQueue(TopicConfig topic, int queueId, Reason reason) {

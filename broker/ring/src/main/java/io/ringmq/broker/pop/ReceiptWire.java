@@ -91,6 +91,6 @@ final class ReceiptWire {
             return name;
         }
         String retry = TopicNames.popRetry(group, name.substring(oldPrefix.length()));
-        return catalog.topic(retry) == null ? name : retry;
+        return catalog.topic(retry) == null && catalog.topic(name) != null ? name : retry;
     }
 }

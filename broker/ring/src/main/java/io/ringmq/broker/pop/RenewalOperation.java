@@ -53,7 +53,7 @@ final class RenewalOperation implements Operation<Renewal, Done> {
 
     /**
      * Returns whether the message is known to be no longer in flight. Works on any replica; one that has not applied
-     * the pop yet returns false.
+     * the pop yet returns false, unless it also lacks an earlier rewind. The consumer then gets the batch again.
      */
     boolean isSettled(PopReceipt last) {
         DeliveryId deliveryId = last.deliveryId();

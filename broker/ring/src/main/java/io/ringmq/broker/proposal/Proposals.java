@@ -163,6 +163,25 @@ public final class Proposals implements Proposer {
         });
     }
 
+    /**
+     * Returns whether the state meets a requirement. If not, refuses the outcome after a read barrier, because a deposed
+     * leader may lack what its successor has created, and clients take such a refusal as final.
+     *
+     * @param requirement throws the refusal; runs like a {@linkplain #read read}
+     */
+    public boolean meets(Runnable requirement, Outcome<?> outcome) {
+        try {
+            requirement.run();
+            return true;
+        } catch (RefusedException unconfirmed) {
+            read(outcome, () -> {
+                requirement.run();
+                throw new RefusedException(Reason.UNAVAILABLE, "the ring's state has just changed; try again");
+            });
+            return false;
+        }
+    }
+
     /** Returns whether this node has disk space for messages; see {@link #diskFullRefusal}. */
     public boolean hasDiskSpace() {
         return gate.refusalReason() == null;

@@ -70,7 +70,13 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
         proposals.requireDiskSpace();
         GroupConfig group = group(topics, request.consumerGroup());
         if (group.retryQueues() <= 0) {
-            outcome.done(Done.DONE);
+            // The retry is dropped, which a deposed leader must not decide.
+            proposals.read(outcome, () -> {
+                if (group(topics, group.name()).retryQueues() > 0) {
+                    throw new RefusedException(Reason.UNAVAILABLE, "the group has just changed; try again");
+                }
+                return Done.DONE;
+            });
             return;
         }
         WireMessage original = original(call, request);

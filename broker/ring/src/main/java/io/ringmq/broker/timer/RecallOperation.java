@@ -50,7 +50,9 @@ public final class RecallOperation implements Operation<RecallOperation.Request,
 
     @Override
     public void run(Call call, Request request, Outcome<Result> outcome) {
-        requireTopic(request.topic());
+        if (!acceptsTopic(request.topic(), outcome)) {
+            return;
+        }
         RecallHandle handle = request.handle();
         if (!handle.topic().equals(request.topic())) {
             throw illegal("topic not match");
@@ -68,7 +70,12 @@ public final class RecallOperation implements Operation<RecallOperation.Request,
         propose(new TimerCommand.Recall(handle.dueMs(), handle.topic(), handle.uniqueId()), isPlausible, outcome);
     }
 
-    void requireTopic(String topic) {
+    /** Checks that a topic exists, and refuses the outcome if it returns false. */
+    boolean acceptsTopic(String topic, Outcome<Result> outcome) {
+        return proposals.meets(() -> requireTopic(topic), outcome);
+    }
+
+    private void requireTopic(String topic) {
         if (catalog.topic(topic) == null) {
             throw new RefusedException(Reason.UNKNOWN_TOPIC, "the topic[" + topic + "] not exist");
         }

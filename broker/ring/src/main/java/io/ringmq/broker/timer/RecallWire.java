@@ -24,8 +24,11 @@ final class RecallWire implements Forwarding<RecallOperation.Request, RecallOper
             Outcome<RecallOperation.Result> outcome =
                     call.responding(recalled -> response(request, recalled), refusal -> response(request, refusal));
             try {
-                recalls.requireTopic(header.topic()); // reported before a malformed handle
-                recalls.run(call, new RecallOperation.Request(header.topic(), handle(header.recallHandle())), outcome);
+                // A missing topic is reported before a malformed handle.
+                if (recalls.acceptsTopic(header.topic(), outcome)) {
+                    recalls.run(
+                            call, new RecallOperation.Request(header.topic(), handle(header.recallHandle())), outcome);
+                }
             } catch (RefusedException e) {
                 outcome.refused(e.refusal());
             }

@@ -55,7 +55,13 @@ final class EndTransactionOperation implements Operation<TransactionEndRequest, 
     public void run(Call call, TransactionEndRequest request, Outcome<TransactionEndResult> outcome) {
         PendingTransaction half = transactions.pending(request.number());
         if (half == null) {
-            outcome.done(endedBefore(request));
+            // A deposed leader lacks the half messages of its successor.
+            proposals.read(outcome, () -> {
+                if (transactions.pending(request.number()) != null) {
+                    throw new RefusedException(Reason.UNAVAILABLE, "the transaction has just begun; try again");
+                }
+                return endedBefore(request);
+            });
             return;
         }
         rights.require(call, half.topic(), Action.PUB);

@@ -27,6 +27,7 @@ import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -153,15 +154,28 @@ class PopOperationsTest {
                 receipt -> call.run(pops.renew(), new Renewal(receipt.deliveryId(), "client")),
                 receipt ->
                         call.run(pops.acknowledgeAll(), List.of(new BatchReceipt(receipt.deliveryId(), List.of(0L)))));
-        int queueId = 2;
-        for (Function<PopReceipt, RecordingOutcome<?>> use : uses) {
-            PopReceipt receipt = new PopReceipt(new DeliveryId("cg", "t", queueId++, 0, 1, false), 0);
-            use.apply(receipt).refusal(Reason.ILLEGAL_QUEUE);
+        PopReceipt missing = new PopReceipt(new DeliveryId("cg", "t", 2, 0, 1, false), 0);
+        uses.forEach(use -> use.apply(missing).refusal(Reason.ILLEGAL_QUEUE));
 
-            TopicConfig grown = TopicConfig.of("t", queueId, Permissions.READ_WRITE);
-            ((SoloRaftGroup) leader.group()).lagBehind(List.of(Records.putTopic(grown, false)));
-            use.apply(receipt).refusal(Reason.BUSY);
+        ((SoloRaftGroup) leader.group()).depose();
+        for (Function<PopReceipt, RecordingOutcome<?>> use : uses) {
+            RecordingOutcome<?> outcome = use.apply(missing);
+            // A follower waits for another leader.
+            entry.timer.advance(5_000);
+            outcome.refusal(Reason.UNAVAILABLE);
         }
+    }
+
+    @Test
+    void aRetryTopicThatALeaderLearnsOfLateIsFoundByItsOlderName() {
+        TopicConfig retry = TopicConfig.of(TopicNames.popRetry("cg", "t"), 1, Permissions.READ_WRITE);
+        ((SoloRaftGroup) leader.group()).lagBehind(List.of(Records.putTopic(retry, false)));
+        String name = new ReceiptWire("ring", leader.view()).topic("cg", "%RETRY%cg_t");
+
+        call.run(
+                        leader.ring().feature(PopFeature.class).acknowledge(),
+                        new PopReceipt(new DeliveryId("cg", name, 0, 0, 1, false), 0))
+                .refusal(Reason.UNAVAILABLE);
     }
 
     private RecordingOutcome<PopResult> pop(long waitMs, boolean inOrder) {

@@ -5,16 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.header.GroupHeaders.GetSubscriptionGroupConfigHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -56,6 +59,18 @@ class SendBackWireTest {
         assertEquals("a", TestRing.text(dead));
         assertEquals("t", MessageProperties.find(dead.properties(), "RETRY_TOPIC"));
         assertNull(MessageProperties.find(dead.properties(), "DELAY"));
+    }
+
+    @Test
+    void onlyAConfirmedLeaderDropsTheRetriesOfAGroupWithoutRetryQueues() {
+        ring.propose(Records.putGroup(
+                new GroupConfig("cg", true, true, true, false, 0, 16, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                false));
+        ring.send("t", "a", "");
+        sendBack(ring.messages("t").get(0), 0, 16).response(ResponseCode.SUCCESS);
+
+        ((SoloRaftGroup) ring.group()).depose();
+        sendBack(ring.messages("t").get(0), 0, 16).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.header.QueryHeaders.ViewMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.RecallMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
@@ -215,6 +216,12 @@ class TimerDeliveryTest {
         assertTrue(String.valueOf(response.remark()).contains("timestamp invalid"), response.remark());
         assertEquals("DefaultRegion", response.fields().get("MSG_REGION"), "a trace tells of failures, too");
         assertEquals(1, delivered());
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotCallTheTopicOfARecallUnknown() {
+        ((SoloRaftGroup) ring.group()).depose();
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, recall("new", "handle").code());
     }
 
     @Test

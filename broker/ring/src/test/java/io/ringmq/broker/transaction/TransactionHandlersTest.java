@@ -12,6 +12,7 @@ import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.transaction.TestTransactionProducer.Half;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
@@ -107,6 +108,12 @@ class TransactionHandlersTest {
         assertRemark(producer.end(committed, ROLLBACK).response(ResponseCode.ILLEGAL_OPERATION), "final");
         assertRemark(producer.end(rolledBack, COMMIT).response(ResponseCode.ILLEGAL_OPERATION), "rolled back before");
         assertEquals(List.of("a"), visible("t"));
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotCallATransactionUnknown() {
+        ((SoloRaftGroup) ring.group()).depose();
+        producer.end(new Half("x", 4711, 0), COMMIT).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     @Test
