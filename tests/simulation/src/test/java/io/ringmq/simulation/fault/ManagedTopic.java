@@ -55,6 +55,7 @@ public final class ManagedTopic implements Restores.Listener {
 
     private final int maxQueues;
     private final TopicMonitor monitor;
+    private final List<TopicMonitor> monitors = new ArrayList<>();
     private final ClockSampler sampler;
     private final ClockModel clocks;
     private List<SimulatedRing> rings;
@@ -100,7 +101,8 @@ public final class ManagedTopic implements Restores.Listener {
         act(this::create);
         simulation.model(LiveSettings.PartialTopics.class).exist |=
                 kind != Kind.TABLE && rings.size() < cluster.rings.size();
-        allRings.forEach(each -> TopicMonitor.of(simulation, name, each).id());
+        allRings.forEach(each -> monitors.add(TopicMonitor.of(simulation, name, each)));
+        monitors.forEach(TopicMonitor::id);
         simulation.model(Restores.class).onRestore(this);
         simulation
                 .model(Deletions.class)
@@ -325,6 +327,8 @@ public final class ManagedTopic implements Restores.Listener {
     }
 
     private void delete(Admin admin) {
+        // A topic that has just been created would otherwise come and go between two samples.
+        monitors.forEach(TopicMonitor::id);
         mayVanish = true;
         boolean unused = kind == Kind.TABLE
                 ? admin.tables().delete(name)

@@ -19,6 +19,7 @@ import io.ringmq.simulation.fault.ManagedTopic;
 import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.GroupModel;
 import io.ringmq.simulation.model.Models;
+import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class PushGroup implements Workload {
     private final boolean switches;
     private final boolean hasDeadLetters;
     private final Set<String> resent = new HashSet<>();
+    private final Set<String> failed = new HashSet<>();
 
     /** The action that stops each member. */
     private final List<Runnable> members = new ArrayList<>();
@@ -73,7 +75,7 @@ public final class PushGroup implements Workload {
         }
         deadLetters = simulation.model(Models.class).add(new DeadLetterModel(DeadLetterModel.DEFAULT_RETRIES));
         if (!ordered) {
-            QueueTail.follow(simulation, group.deadLetterTopic(), 1, deadLetters::read, random);
+            QueueTail.follow(simulation, group.deadLetterTopic(), 1, this::readDeadLetter, random);
         }
         join(random);
         cluster.scheduler.runFor(start == StartPosition.LATEST ? FIRST_COMMIT_MS : 0);
@@ -122,6 +124,15 @@ public final class PushGroup implements Workload {
                     tryToJoin(random);
                 }
             });
+        }
+    }
+
+    /** A retry that moves to pop consumers becomes a dead letter if its ring lacks the topic. */
+    private void readDeadLetter(String text, int attempts) {
+        boolean mayLackTopic =
+                sends.lacksRing() || simulation.model(QueueModel.class).mayBeDeleted(group.topic, 0);
+        if (!(switches && mayLackTopic && failed.contains(text))) {
+            deadLetters.read(text, attempts);
         }
     }
 
@@ -264,6 +275,7 @@ public final class PushGroup implements Workload {
                     nowMs);
         }
         if (!consumed) {
+            failed.add(message.text());
             return ConsumeOutcome.RETRY_LATER;
         }
         group.consumed(message.text(), nowMs);
