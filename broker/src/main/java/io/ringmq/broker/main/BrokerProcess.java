@@ -478,6 +478,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Transfers leaderships, waits until the rings can spare this node, and then serves until clients have new routes. */
     void drain(Runnable afterWait) {
+        Draining.awaitReplies(rings.stream().flatMap(RingSlot::departure).toList(), config.stopDrainSeconds());
         if (config.stopWaitSeconds() > 0 && config.stopDrainSeconds() > 0) {
             stop = Stop.WAITING;
             StopWait.await(

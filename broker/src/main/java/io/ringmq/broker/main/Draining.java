@@ -18,13 +18,20 @@ final class Draining {
 
     private Draining() {}
 
-    /** Drains the rings, blocking for at most the given number of seconds, and one more for replies. */
+    /**
+     * Waits for up to a second for replies, unless draining is off. This precedes the transfer of leaderships, because a
+     * consumer may back off both then and when a balancer cuts its connection, and those pauses should overlap.
+     */
+    static void awaitReplies(List<Departure> rings, int drainSeconds) {
+        while (drainSeconds > 0 && !poll(rings, Departure::prepare)) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+
+    /** Drains the rings, blocking for at most the given number of seconds. */
     static void drain(List<Departure> rings, int seconds) {
         if (seconds == 0) {
             return;
-        }
-        while (!poll(rings, Departure::prepare)) {
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
         rings.forEach(Departure::begin);
         Predicate<Departure> isOver = ring -> ring.isOver(TimeUnit.SECONDS.toMillis(seconds));
