@@ -150,6 +150,7 @@ public final class Replica {
 
     /** Kills the process. The log stays, and the state goes back to its last flush. */
     void crash() {
+        owner.beforeCrash.forEach(Runnable::run);
         ((SimulatedRaftGroup) Objects.requireNonNull(ring).group()).crash();
         cluster.network.kill(Objects.requireNonNull(process));
         ring = null;

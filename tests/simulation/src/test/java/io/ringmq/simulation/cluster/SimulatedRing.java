@@ -20,6 +20,9 @@ public final class SimulatedRing {
     public final List<Replica> replicas = new ArrayList<>();
     public final LevelModel levels;
 
+    /** Observers that would otherwise miss what a replica has applied since their last sample. */
+    public final List<Runnable> beforeCrash = new ArrayList<>();
+
     private final Trace trace;
     private long tracedTerm;
     private long observedIndex;

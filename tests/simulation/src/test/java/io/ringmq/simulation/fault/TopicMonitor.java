@@ -44,6 +44,7 @@ public final class TopicMonitor {
                 appliedIndex = 0;
             }
         });
+        ring.beforeCrash.add(this::observe);
         keepObserving();
     }
 
