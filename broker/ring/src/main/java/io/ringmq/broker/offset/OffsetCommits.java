@@ -199,13 +199,27 @@ public final class OffsetCommits {
             outcome.done(List.of());
             return;
         }
-        OffsetCondition forward =
-                new OffsetCondition(commit.group(), commit.topic(), commit.queueId(), committed, commit.offset(), 0);
-        InFlightCommit forwarded = new InFlightCommit(
+        commitIf(committed, call, commit, outcome);
+    }
+
+    /** Commits a start offset, unless the group has an offset for the queue by the time that it is applied. */
+    void commitIfAbsent(Call call, OffsetCommit commit, Outcome<List<ApplyResult>> outcome) {
+        topics.requireGroup(commit.group());
+        if (view.committedOffset(commit.group(), commit.topic(), commit.queueId()) >= 0 || isStale(commit)) {
+            outcome.done(List.of());
+        } else {
+            commitIf(-1, call, commit, outcome);
+        }
+    }
+
+    private void commitIf(long expected, Call call, OffsetCommit commit, Outcome<List<ApplyResult>> outcome) {
+        OffsetCondition condition =
+                new OffsetCondition(commit.group(), commit.topic(), commit.queueId(), expected, commit.offset(), 0);
+        InFlightCommit proposed = new InFlightCommit(
                 Map.of(Target.of(commit), commit), new ArrayList<>(List.of(outcome)), reserve(call, commit));
         synchronized (flushOrder) {
-            begin(forwarded);
-            proposals.propose(List.of(Records.condition(forward)), forwarded);
+            begin(proposed);
+            proposals.propose(List.of(Records.condition(condition)), proposed);
         }
     }
 
@@ -279,9 +293,9 @@ public final class OffsetCommits {
             boolean buffered = affected.test(pending);
             List<Outcome<List<ApplyResult>>> others = buffered ? waiting : waitingForLast(affected);
             if (others == null) {
-                next = outcome.task;
+                next = outcome.task();
             } else if (others.size() >= bounds.maxPending()) {
-                next = outcome.otherwise;
+                next = outcome.otherwise();
             } else {
                 others.add(outcome);
                 next = buffered ? this::flush : () -> {};
@@ -408,24 +422,6 @@ public final class OffsetCommits {
     record Target(String group, String topic, int queueId) {
         static Target of(OffsetCommit commit) {
             return new Target(commit.group(), commit.topic(), commit.queueId());
-        }
-    }
-
-    /** Runs {@code task} if the proposal is applied, and {@code otherwise} in any other case. */
-    record Settled(Runnable task, Runnable otherwise) implements Outcome<List<ApplyResult>> {
-        @Override
-        public void done(List<ApplyResult> results) {
-            task.run();
-        }
-
-        @Override
-        public void refused(Refusal refusal) {
-            otherwise.run();
-        }
-
-        @Override
-        public void unknown(String why) {
-            otherwise.run();
         }
     }
 

@@ -141,9 +141,8 @@ public final class OffsetFeature implements Feature {
         RemotingCall call = new RemotingCall(request, responder);
         OffsetOperations.Commit commit = OffsetWire.commit(request);
         Outcome<Long> outcome = call.responding(done -> request.reply(ResponseCode.SUCCESS, null));
-        if (UpdateConsumerOffsetHeader.isIfAbsent(request)
-                && view.committedOffset(commit.group(), commit.topic(), commit.queueId()) >= 0) {
-            outcome.done(commit.offset());
+        if (UpdateConsumerOffsetHeader.isIfAbsent(request)) {
+            offsets.commitIfAbsent(call, commit, outcome);
         } else if (LeaderFields.isUnawaited(request)) {
             offsets.commitUnawaited(call, commit, outcome);
         } else if (!LeaderFields.isRelayed(request)) {

@@ -75,6 +75,10 @@ public final class OffsetOperations {
         commits.advance(call, validate(commit), outcome.from(results -> commit.offset()));
     }
 
+    void commitIfAbsent(Call call, Commit commit, Outcome<Long> outcome) {
+        commits.commitIfAbsent(call, validate(commit), outcome.from(results -> commit.offset()));
+    }
+
     private OffsetCommit validate(Commit commit) {
         String reason = GroupNames.reasonProgressReadOnly(commit.group());
         if (reason != null) {

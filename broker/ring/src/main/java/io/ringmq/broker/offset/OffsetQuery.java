@@ -108,7 +108,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
             return;
         }
         commits.flush();
-        proposals.propose(records, new OffsetCommits.Settled(then, then));
+        proposals.propose(records, new Settled(then, then));
     }
 
     private OptionalLong offset(Request query) {

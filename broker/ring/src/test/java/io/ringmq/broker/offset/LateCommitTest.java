@@ -119,6 +119,16 @@ class LateCommitTest {
         }
     }
 
+    @Test
+    void startOffsetDoesNotReplaceABufferedCommit() {
+        leader.handle(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 2));
+        leader.handle(UpdateConsumerOffsetHeader.ifAbsent(
+                Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 0))));
+        leader.timer.advance(100);
+
+        assertEquals(2, leader.view().committedOffset("cg", "t", 0));
+    }
+
     private void assertIgnored(Command relayed) {
         readFromTheStart(leader);
         leader.handle(relayed).response(ResponseCode.SUCCESS);
