@@ -478,16 +478,16 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Transfers leaderships, waits until the rings can spare this node, and then serves until clients have new routes. */
     void drain(Runnable afterWait) {
-        Draining.awaitReplies(rings.stream().flatMap(RingSlot::departure).toList(), config.stopDrainSeconds());
+        Draining.awaitReplies(RingSlot.departures(rings), config.stopDrainSeconds());
         if (config.stopWaitSeconds() > 0 && config.stopDrainSeconds() > 0) {
             stop = Stop.WAITING;
-            StopWait.await(
-                    rings.stream().flatMap(RingSlot::departure).toList(), stopBlockers, config.stopWaitSeconds());
+            StopWait.await(RingSlot.departures(rings), stopBlockers, config.stopWaitSeconds());
+            Draining.awaitReplies(RingSlot.departures(rings), config.stopDrainSeconds());
         }
         afterWait.run();
         stop = Stop.LEAVING;
         drainGrpc.run();
-        Draining.drain(rings.stream().flatMap(RingSlot::departure).toList(), config.stopDrainSeconds());
+        Draining.drain(RingSlot.departures(rings), config.stopDrainSeconds());
     }
 
     /** Transfers leaderships, unregisters from the nameservers and closes everything. Idempotent. */

@@ -8,6 +8,7 @@ import io.ringmq.broker.ring.Departure;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.raft.RaftStatus;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -92,9 +93,12 @@ final class RingSlot implements AutoCloseable {
         return Stream.ofNullable(ring).map(HostedRing::budgets);
     }
 
-    /** Returns the ring's departure, or nothing while the ring is closed. */
-    Stream<Departure> departure() {
-        return Stream.ofNullable(ring).map(HostedRing::departure);
+    /** Returns the departures of the rings that are open. */
+    static List<Departure> departures(List<RingSlot> slots) {
+        return slots.stream()
+                .flatMap(slot -> Stream.ofNullable(slot.ring))
+                .map(HostedRing::departure)
+                .toList();
     }
 
     /** Passes the ring's status to the consumer, unless the ring is temporarily closed. */

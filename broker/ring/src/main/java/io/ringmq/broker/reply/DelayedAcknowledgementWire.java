@@ -31,6 +31,9 @@ final class DelayedAcknowledgementWire {
     /** That wait, and the time in which a balancer notices the stop. */
     static final long MAX_DELAY_MS = REPLY_WAIT_MS + 1_000;
 
+    /** Long enough for a transfer of leadership. A node that then has to wait for its rings serves as usual. */
+    private static final long PREPARED_MS = 5_000;
+
     private static final int SLOTS = 1_024;
 
     /** The uptime until which a reply is awaited, by the hash of its correlation id. A collision may end a wait early. */
@@ -42,7 +45,7 @@ final class DelayedAcknowledgementWire {
     private final boolean isBehindBalancer;
     private final Timer timer;
     private final LongSupplier uptimeMs;
-    private volatile boolean expectsDisconnect;
+    private volatile long delaysUntilMs = Long.MIN_VALUE;
 
     DelayedAcknowledgementWire(boolean isBehindBalancer, Timer timer, LongSupplier uptimeMs) {
         this.isBehindBalancer = isBehindBalancer;
@@ -51,10 +54,10 @@ final class DelayedAcknowledgementWire {
         IntStream.range(0, SLOTS).forEach(slot -> awaitedUntilMs.set(slot, Long.MIN_VALUE));
     }
 
-    /** Delays acknowledgements from now on, and returns whether the wait for the replies to earlier requests is over. */
+    /** Delays acknowledgements for a while, and returns whether the wait for the replies to earlier requests is over. */
     boolean prepareDisconnect() {
-        expectsDisconnect = true;
         long nowMs = uptimeMs.getAsLong();
+        delaysUntilMs = nowMs + PREPARED_MS;
         return IntStream.range(0, SLOTS).allMatch(slot -> awaitedUntilMs.get(slot) <= nowMs);
     }
 
@@ -62,7 +65,7 @@ final class DelayedAcknowledgementWire {
     void handle(Command request, Responder responder, RequestHandler send) {
         boolean mayBeCut = isBehindBalancer && !request.isOneway() && !LeaderFields.isRedirectable(request);
         String id = mayBeCut ? correlationId(request) : null;
-        if (id == null || !expectsDisconnect) {
+        if (id == null || uptimeMs.getAsLong() >= delaysUntilMs) {
             awaitReply(id, uptimeMs.getAsLong() + REPLY_WAIT_MS);
             send.handle(request, responder);
             return;

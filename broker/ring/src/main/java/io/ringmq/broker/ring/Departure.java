@@ -186,6 +186,7 @@ public final class Departure implements Candidacy {
      * @param drainMs the time within which every client fetches its routes, which is also the maximum wait
      */
     public boolean isOver(long drainMs) {
+        prepare(); // a preparation expires
         long nowMs = uptimeMs.getAsLong();
         boolean led = isLedByAnother();
         if (led && !hasRequesters.getAsBoolean() && leavesRoutesNow()) {

@@ -73,6 +73,16 @@ class DelayedAcknowledgementWireTest {
     }
 
     @Test
+    void nodeThatWaitsForItsRingsAcknowledgesAtOnceUntilItLeaves() {
+        assertTrue(ring.ring().departure().prepare());
+        ring.timer.advance(10_000);
+        ring.send("t", "question", properties("a")).response(ResponseCode.SUCCESS);
+
+        ring.ring().departure().isOver(35_000);
+        ring.send("t", "question", properties("b")).assertPending();
+    }
+
+    @Test
     void refusalsOrdinaryMessagesAndTheSdkAreNotDelayed() {
         assertTrue(ring.ring().departure().prepare());
         ring.send("t", "news", "").response(ResponseCode.SUCCESS);
