@@ -91,7 +91,7 @@ class TablesFaultIT {
 
     private static void watchAcrossRings(LocalCluster cluster, Tables tables) {
         Table table = tables.table("elsewhere");
-        table.put("old", "value");
+        long oldVersion = table.put("old", "value");
         try (Admin admin = Admin.builder()
                         .nameservers(cluster.spec().namesrvAddress())
                         .timeout(LONG)
@@ -102,7 +102,7 @@ class TablesFaultIT {
             admin.tables().create(table.name(), cluster.spec().ringName(0));
             assertEquals(WatchEvent.Kind.BEGIN, watch.poll(LONG).get(0).kind());
             assertEquals("[ready at version 0]", watch.poll(LONG).toString());
-            assertEquals(1, table.put("new", "value"));
+            assertEquals(oldVersion + 1, table.put("new", "value"));
         }
     }
 
