@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A consumer that chooses its own position looks the same, so the check ends {@value #CHECK_MS} ms after the restore.
  * If the leader changes or evicts what it has served, consumers go back once more.
+ *
+ * <p>A recreated topic issues its offsets again too. Its groups get a reset, except those that have expired. Such a group
+ * is unconfirmed until it has an offset in the queue.
  */
 public final class RestoredPositions {
     static final long CHECK_MS = 600_000;
@@ -92,7 +95,10 @@ public final class RestoredPositions {
 
     private @Nullable Key unconfirmed(String group, String topicName, int queueId) {
         RingHistory.Restore restore = state.history().lastRestore();
-        if (restore == null || ringClock.millis() - restore.ringMs() >= CHECK_MS) {
+        boolean isRestored = restore != null && ringClock.millis() - restore.ringMs() < CHECK_MS;
+        boolean mayLackReset =
+                state.mayHaveBeenDeleted(topicName) && state.committedOffset(group, topicName, queueId) < 0;
+        if (!isRestored && !mayLackReset) {
             return null;
         }
         Topic topic = state.find(topicName);
@@ -102,6 +108,11 @@ public final class RestoredPositions {
                 || group.equals(GroupNames.READERS)
                 || isBroadcasting.test(group)) {
             return null;
+        }
+        if (restore == null || !isRestored) {
+            return state.expired().isOfEarlierTopic(group, topic)
+                    ? new Key(group, new Queue(-1, topic.id(), queueId), Long.MAX_VALUE, false)
+                    : null;
         }
         Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId);
         Long end = knownEnd(queue);

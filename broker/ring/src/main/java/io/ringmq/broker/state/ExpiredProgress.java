@@ -99,6 +99,14 @@ public final class ExpiredProgress {
         return unwritten.containsKey(group) || topics.contains(hash(group)) || positions.contains(hash(group));
     }
 
+    /** Returns whether the group has stopped in an earlier topic of this name, and not in this one. Thread-safe. */
+    public boolean isOfEarlierTopic(String group, Topic topic) {
+        return !topics.isEmpty()
+                && !unwritten.containsKey(group)
+                && topics.get(hash(group), hash(topic.config().name())) != NONE
+                && !offsets.contains(hash(group), topic.id());
+    }
+
     /** Called when the open write batch has been written. */
     void published() {
         if (!unwritten.isEmpty()) {

@@ -24,6 +24,7 @@ import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +77,20 @@ class RecreatedTopicTest {
         assertEquals(messages, TestRing.messages(response).size());
         commit(topic, messages);
         assertEquals(messages, ring.view().committedOffset("cg", topic, 0));
+    }
+
+    @Test
+    void aConsumerThatOutlivedItsExpiredGroupSkipsNothing() {
+        ring.handle(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
+                        .withBody("groupExpirySec=80".getBytes(StandardCharsets.UTF_8)))
+                .response(ResponseCode.SUCCESS);
+        ring.timer.advance(160_000);
+        assertEquals(-1, ring.view().committedOffset("cg", "t", 0));
+        delete("t");
+        ring.createTopic("t", 1);
+        send("t", 8);
+
+        assertNothingIsSkipped("t", 8);
     }
 
     @Test
