@@ -208,6 +208,7 @@ public final class OffsetCommits {
         if (view.committedOffset(commit.group(), commit.topic(), commit.queueId()) >= 0 || isStale(commit)) {
             outcome.done(List.of());
         } else {
+            flush();
             commitIf(-1, call, commit, outcome);
         }
     }
@@ -253,7 +254,7 @@ public final class OffsetCommits {
     }
 
     /** Returns the cost of one or more offsets of a group. */
-    ByteCost cost(Call call, List<OffsetCommit> commits) {
+    public ByteCost cost(Call call, List<OffsetCommit> commits) {
         return catalogBudgets.ofOffsets(Budget.payer(call), commits.get(0).group(), commits);
     }
 

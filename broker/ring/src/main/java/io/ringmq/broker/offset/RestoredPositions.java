@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  * If the leader changes or evicts what it has served, consumers go back once more.
  *
  * <p>A recreated topic issues its offsets again too. Its groups get a reset, except those that have expired. Such a group
- * is unconfirmed until it has an offset in the queue.
+ * is unconfirmed until its first pull gives it an offset in the queue.
  */
 public final class RestoredPositions {
     static final long CHECK_MS = 600_000;
 
     private static final int MAX_QUEUES = 8_192;
+    private static final long NO_RESTORE = -1;
 
     private final SharedState state;
     private final Clock ringClock;
@@ -65,6 +66,12 @@ public final class RestoredPositions {
     /** Returns whether only the leader can tell if a position of the group is stale. */
     public boolean isUnconfirmed(String group, String topic, int queueId) {
         return unconfirmed(group, topic, queueId) != null;
+    }
+
+    /** Returns whether the group had expired when the topic was recreated, and still has no offset in the queue. */
+    public boolean lacksReset(String group, String topic, int queueId) {
+        Key key = unconfirmed(group, topic, queueId);
+        return key != null && key.queue.restoreOffset == NO_RESTORE;
     }
 
     /** Returns whether a position may be from before the restore. Called on the leader. */
@@ -111,7 +118,7 @@ public final class RestoredPositions {
         }
         if (restore == null || !isRestored) {
             return state.expired().isOfEarlierTopic(group, topic)
-                    ? new Key(group, new Queue(-1, topic.id(), queueId), Long.MAX_VALUE, false)
+                    ? new Key(group, new Queue(NO_RESTORE, topic.id(), queueId), Long.MAX_VALUE, false)
                     : null;
         }
         Queue queue = new Queue(restore.physicalOffset(), topic.id(), queueId);

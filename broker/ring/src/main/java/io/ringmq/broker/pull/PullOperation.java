@@ -170,7 +170,8 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
         Pull pull = new Pull(call, request, filter, byZone, outcome);
         if (pull.isAtFollowerOfZone()) {
             pull.runGuarded(() -> pull.attempt(request.offset()));
-        } else {
+        } else if (!proposals.isLeader()
+                || !progress.resetsLate(call, request, () -> pull.submit(() -> pull.attempt(request.offset())))) {
             pull.attempt(request.offset());
         }
     }

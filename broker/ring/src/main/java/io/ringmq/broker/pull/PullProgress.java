@@ -15,6 +15,7 @@ import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,6 +115,26 @@ final class PullProgress {
     /** Records the offset at which the consumer of a pull may continue. */
     void reached(PullRequest pull, long nextOffset) {
         commits.restored().reached(pull.group(), pull.topic(), pull.queueId(), nextOffset);
+    }
+
+    /**
+     * Starts a group that {@linkplain RestoredPositions#lacksReset lacks its reset} at the first message, and returns
+     * whether it does so. Called on the leader.
+     *
+     * @param then runs after the proposal, whatever its outcome
+     */
+    boolean resetsLate(Call call, PullRequest pull, Runnable then) {
+        if (!commits.restored().lacksReset(pull.group(), pull.topic(), pull.queueId())) {
+            return false;
+        }
+        List<OffsetCommit> first = List.of(new OffsetCommit(pull.group(), pull.topic(), pull.queueId(), 0));
+        ProposedRecord start = isStale(pull) ? Records.resetOffsets(first) : Records.commitOffsets(first);
+        proposals.propose(
+                List.of(
+                        Records.condition(new OffsetCondition(pull.group(), pull.topic(), pull.queueId(), -1, 0, 1)),
+                        commits.cost(call, first).attachTo(start)),
+                Outcome.of(results -> then.run(), why -> then.run()));
+        return true;
     }
 
     /** Asks the leader to complete a reset. Called on a follower. */

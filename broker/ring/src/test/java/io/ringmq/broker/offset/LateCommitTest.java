@@ -124,7 +124,6 @@ class LateCommitTest {
         leader.handle(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 2));
         leader.handle(UpdateConsumerOffsetHeader.ifAbsent(
                 Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("cg", "t", 0, 0))));
-        leader.timer.advance(100);
 
         assertEquals(2, leader.view().committedOffset("cg", "t", 0));
     }

@@ -79,8 +79,7 @@ class RecreatedTopicTest {
         assertEquals(messages, ring.view().committedOffset("cg", topic, 0));
     }
 
-    @Test
-    void aConsumerThatOutlivedItsExpiredGroupSkipsNothing() {
+    private void expireAndRecreate() {
         ring.handle(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
                         .withBody("groupExpirySec=80".getBytes(StandardCharsets.UTF_8)))
                 .response(ResponseCode.SUCCESS);
@@ -89,8 +88,23 @@ class RecreatedTopicTest {
         delete("t");
         ring.createTopic("t", 1);
         send("t", 8);
+    }
+
+    @Test
+    void aConsumerThatOutlivedItsExpiredGroupSkipsNothing() {
+        expireAndRecreate();
 
         assertNothingIsSkipped("t", 8);
+    }
+
+    @Test
+    void aConsumerOfAnExpiredGroupMayInsistOnItsOffset() {
+        expireAndRecreate();
+        for (int i = 0; i < 16; i++) {
+            ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.PULL_OFFSET_MOVED);
+        }
+
+        ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.SUCCESS);
     }
 
     @Test
