@@ -13,11 +13,14 @@ import io.ringmq.simulation.Workload;
 import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.simulation.model.DeadLetterModel;
 import io.ringmq.simulation.model.GroupModel;
+import io.ringmq.simulation.model.Models;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A group whose only consumer stays away long enough for the group to expire, and leaves retries or popped messages
@@ -35,6 +38,7 @@ public final class ReturningGroup implements Workload {
     private final boolean pops;
     private final Set<SimulatedRing> withProgress = new HashSet<>();
     private final Set<String> failedOnce = new HashSet<>();
+    private boolean followsDeadLetters;
 
     public ReturningGroup(Simulation simulation, RandomGenerator random) {
         this.simulation = simulation;
@@ -80,6 +84,7 @@ public final class ReturningGroup implements Workload {
     private void stay(long untilMs, Runnable poll, Runnable close) {
         cluster.scheduler.after(POLL_EVERY_MS, () -> {
             poll.run();
+            followDeadLetters();
             if (cluster.scheduler.millis() < untilMs
                     || simulation.quietSinceMs().isPresent()) {
                 stay(untilMs, poll, close);
@@ -89,6 +94,20 @@ public final class ReturningGroup implements Workload {
                 cluster.scheduler.after(random.nextInt(1_000, 10_000), this::visit);
             }
         });
+    }
+
+    /** Reads the dead letters once there are any. That is rare: it takes 17 pops whose responses are lost or late. */
+    private void followDeadLetters() {
+        boolean exist = cluster.rings.stream()
+                .flatMap(ring -> ring.replicas.stream())
+                .flatMap(replica -> Stream.ofNullable(replica.ring()))
+                .anyMatch(running -> running.view().maxOffset(group.deadLetterTopic(), 0) > 0);
+        if (exist && !followsDeadLetters) {
+            followsDeadLetters = true;
+            DeadLetterModel model =
+                    simulation.model(Models.class).add(new DeadLetterModel(DeadLetterModel.DEFAULT_RETRIES));
+            QueueTail.follow(simulation, group.deadLetterTopic(), 1, model::read, random);
+        }
     }
 
     private PushConsumer pushConsumer(StartPosition start) {
