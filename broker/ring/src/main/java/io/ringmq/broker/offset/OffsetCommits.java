@@ -275,12 +275,12 @@ public final class OffsetCommits {
      */
     public void settled(String group, String topic, int queueId, Runnable task, Runnable otherwise) {
         Target target = new Target(group, topic, queueId);
-        settled(offsets -> offsets.containsKey(target), new Settled(task, otherwise));
+        settled(offsets -> offsets.containsKey(target), task, otherwise);
     }
 
     /** Like {@link #settled}, but waits for all offsets committed so far by any group. */
     public void allSettled(Runnable task, Runnable otherwise) {
-        settled(offsets -> !offsets.isEmpty(), new Settled(task, otherwise));
+        settled(offsets -> !offsets.isEmpty(), task, otherwise);
     }
 
     /** Returns whether no offset is waiting to be applied, so that tasks run immediately. */
@@ -288,17 +288,17 @@ public final class OffsetCommits {
         return pending.isEmpty() && inFlight.isEmpty();
     }
 
-    private void settled(Predicate<Map<Target, OffsetCommit>> affected, Settled outcome) {
+    private void settled(Predicate<Map<Target, OffsetCommit>> affected, Runnable task, Runnable otherwise) {
         Runnable next;
         synchronized (this) {
             boolean buffered = affected.test(pending);
             List<Outcome<List<ApplyResult>>> others = buffered ? waiting : waitingForLast(affected);
             if (others == null) {
-                next = outcome.task();
+                next = task;
             } else if (others.size() >= bounds.maxPending()) {
-                next = outcome.otherwise();
+                next = otherwise;
             } else {
-                others.add(outcome);
+                others.add(Outcome.of(results -> task.run(), why -> otherwise.run()));
                 next = buffered ? this::flush : () -> {};
             }
         }

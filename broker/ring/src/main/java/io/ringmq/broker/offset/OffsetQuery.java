@@ -108,7 +108,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
             return;
         }
         commits.flush();
-        proposals.propose(records, new Settled(then, then));
+        proposals.propose(records, Outcome.of(results -> then.run(), why -> then.run()));
     }
 
     private OptionalLong offset(Request query) {
