@@ -6,20 +6,19 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.pop.PopCommand.Ack;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
-import io.ringmq.broker.state.OffsetView;
 import java.util.List;
 
 /** Acknowledges popped messages, on the leader. Never blocks. */
 final class Acknowledgements {
     private final Proposals proposals;
     private final PopChecks checks;
-    private final OffsetView offsets;
+    private final PopState pops;
     private final PopService service;
 
-    Acknowledgements(Proposals proposals, PopChecks checks, OffsetView offsets, PopService service) {
+    Acknowledgements(Proposals proposals, PopChecks checks, PopState pops, PopService service) {
         this.proposals = proposals;
         this.checks = checks;
-        this.offsets = offsets;
+        this.pops = pops;
         this.service = service;
     }
 
@@ -95,12 +94,13 @@ final class Acknowledgements {
     }
 
     /**
-     * Returns whether an ordered acknowledgement is a duplicate. All messages before the committed offset are
-     * acknowledged, and a client may acknowledge them again.
+     * Returns whether an ordered acknowledgement is a duplicate, which succeeds. The committed offset cannot tell, because
+     * an earlier unordered pop may hold it back.
      */
     private boolean isRepeated(Summary ack) {
-        GroupQueue queue = ack.queue;
+        PopQueue queue = pops.find(ack.queue);
         return ack.inOrder
-                && ack.highestOffset < offsets.committedOffset(queue.group(), queue.topic(), queue.queueId());
+                && ack.highestOffset < pops.nextPopOffset(ack.queue)
+                && (queue == null || !queue.isInFlightUnordered(ack.highestOffset));
     }
 }

@@ -64,8 +64,9 @@ final class PopBudgets {
      *     full
      */
     void requireQueueCapacity(@Nullable String user, GroupQueue queue) {
-        String refusal = pops.hasQueue(queue) ? null : queueCost(user, queue).refusal();
-        refusal = refusal == null && !pops.hasQueue(queue)
+        String refusal =
+                pops.find(queue) != null ? null : queueCost(user, queue).refusal();
+        refusal = refusal == null && pops.find(queue) == null
                 ? offsetCost(user, queue).refusal()
                 : refusal;
         if (refusal != null) {
@@ -98,7 +99,7 @@ final class PopBudgets {
 
     /** Adds the cost of the group's per-queue state to the record of a take, if that state does not exist yet. */
     ProposedRecord withQueueCost(@Nullable String user, GroupQueue queue, ProposedRecord record) {
-        return pops.hasQueue(queue)
+        return pops.find(queue) != null
                 ? record
                 : queueCost(user, queue).attachTo(offsetCost(user, queue).attachTo(record));
     }

@@ -93,7 +93,7 @@ public final class PopFeature implements Feature.ArrivalListener {
                 runtime);
         receipts = new ReceiptWire(ring.identity().ringName(), view);
         this.pops = new PopAdmission(checks, filters, service, times, limits, handover);
-        acks = new Acknowledgements(proposals, checks, view, service);
+        acks = new Acknowledgements(proposals, checks, pops, service);
         changes = new ChangeInvisibleTimeOperation(proposals, checks, service, selector, times, revival);
         releases = new HolderMonitor(proposals, replays, membership.consumers(), service, revival, runtime);
         renewals = new RenewalOperation(proposals, pops, checks, budgets, replays);

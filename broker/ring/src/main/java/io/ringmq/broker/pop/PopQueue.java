@@ -128,6 +128,13 @@ final class PopQueue implements PopProgress {
         return checkpoints.get(batch);
     }
 
+    /** Batches do not overlap, except that a message whose invisible time was changed has a checkpoint of its own. */
+    boolean isInFlightUnordered(long offset) {
+        return checkpoints.headMap(new PopBatch(key, offset, Long.MAX_VALUE)).descendingMap().values().stream()
+                .limit(PopLimits.MAX_MESSAGES + 1)
+                .anyMatch(checkpoint -> checkpoint.inFlightBits(List.of(offset)) != 0);
+    }
+
     Collection<PopCheckpoint> checkpoints() {
         return checkpoints.values();
     }

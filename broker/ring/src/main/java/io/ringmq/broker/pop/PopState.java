@@ -464,8 +464,9 @@ public final class PopState implements StatePart, PopView {
         return checkpoint != null && checkpoint.inFlightBits(List.of(offset)) != 0;
     }
 
-    boolean hasQueue(GroupQueue queue) {
-        return queues.containsKey(queue);
+    @Nullable
+    PopQueue find(GroupQueue queue) {
+        return queues.get(queue);
     }
 
     int modeCount() {

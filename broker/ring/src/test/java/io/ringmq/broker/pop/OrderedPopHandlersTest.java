@@ -293,4 +293,28 @@ class OrderedPopHandlersTest {
         acked(response, 3);
         assertEquals(4, ring.view().committedOffset("cg", "t", 0));
     }
+
+    private Command poppedUnordered() {
+        PopMessageHeader header = new PopMessageHeader(
+                "cg", "t", -1, 1, INVISIBLE_MS, 0, 0, PopMessageHeader.INIT_MIN, "TAG", "*", false, null);
+        return ring.handle(RequestCode.POP_MESSAGE, header).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void acknowledgementCanBeRetriedWhileAnEarlierUnorderedPopIsInFlight() {
+        send("a", "b");
+        assertEquals(List.of("a"), texts(poppedUnordered()));
+
+        acked(popped(1), 1, 1);
+    }
+
+    @Test
+    void acknowledgementFailsOnceAnUnorderedPopHasTakenTheMessage() {
+        send("a");
+        Command expired = popped(1);
+        ring.timer.advance(INVISIBLE_MS + 1_000);
+        assertEquals(List.of("a"), texts(poppedUnordered()));
+
+        ack(handle(expired, 0)).response(ResponseCode.NO_MESSAGE);
+    }
 }
