@@ -99,19 +99,30 @@ public final class PullFeature implements Feature.ArrivalListener {
     }
 
     /**
-     * Like {@link #pull}, but for a client that cannot switch to the leader. A pull for messages that this replica has
-     * deleted is forwarded to the leader.
+     * Like {@link #pull}, but for a client that cannot switch to the leader. A follower forwards the pulls that only the
+     * leader can decide: those during a reset, beyond the end of the queue, or for messages that it has deleted.
      */
     public Operation<PullRequest, PullResult> pullHereOrAtLeader() {
-        return (call, request, outcome) -> pulls.run(call, request, outcome.after(pulled -> {
-            if (pulled.nextAction() == NextAction.ASK_LEADER) {
-                forwarder
-                        .forward(RequestCode.PULL_MESSAGE, pulls, new ForwardedPullWire())
-                        .run(call, request, outcome);
+        Operation<PullRequest, PullResult> atLeader =
+                forwarder.forward(RequestCode.PULL_MESSAGE, pulls, new ForwardedPullWire());
+        return (call, request, outcome) -> {
+            boolean needsLeader = view.pendingReset(request.group(), request.topic(), request.queueId()) >= 0
+                    || request.offset() > view.maxOffset(request.topic(), request.queueId());
+            Outcome<PullResult> here = outcome.after(pulled -> {
+                if (pulled.nextAction() == NextAction.ASK_LEADER) {
+                    atLeader.run(call, request, outcome);
+                } else {
+                    outcome.done(pulled);
+                }
+            });
+            if (needsLeader && !proposals.isLeader()) {
+                atLeader.run(call, request, outcome);
+            } else if (mayBeAhead(EpochFields.NONE, request)) {
+                pulls.runAfterBarrier(call, request, false, here, here::refused);
             } else {
-                outcome.done(pulled);
+                pulls.run(call, request, here);
             }
-        }));
+        };
     }
 
     @Override
@@ -147,7 +158,7 @@ public final class PullFeature implements Feature.ArrivalListener {
                 outcome.refused(refusal);
             }
         };
-        if (mayBeAhead(request, pull) && !isForLeader(byZone)) {
+        if (mayBeAhead(EpochFields.seenEpoch(request), pull) && !isForLeader(byZone)) {
             // The offset may belong to a recreated topic, while this replica still has the deleted one.
             pulls.runAfterBarrier(call, pull, byZone, outcome, refuse);
         } else {
@@ -163,8 +174,7 @@ public final class PullFeature implements Feature.ArrivalListener {
      * Returns whether a consumer may have started over in a way that this replica has not applied. For a stock consumer,
      * and in a ring without epochs, the only sign is that the consumer reads what its group has committed.
      */
-    private boolean mayBeAhead(Command request, PullRequest pull) {
-        long seenEpoch = EpochFields.seenEpoch(request);
+    private boolean mayBeAhead(long seenEpoch, PullRequest pull) {
         boolean lacksEpoch =
                 seenEpoch == EpochFields.NONE || (seenEpoch == 0 && view.featureLevel() < FeatureLevel.LEVEL_4);
         return lacksEpoch

@@ -7,8 +7,11 @@ import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.pull.PullResult.NextAction;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.remoting.message.MessageLayout;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +22,6 @@ class ForwardedPullTest {
 
     ForwardedPullTest() {
         follower.deleteSegments();
-        Entry.follow(follower, leader);
     }
 
     private static TestRing filled(TestRing ring) {
@@ -31,24 +33,28 @@ class ForwardedPullTest {
         return ring;
     }
 
-    private PullResult pull() {
-        PullRequest request = new PullRequest(
+    static PullRequest request(long offset) {
+        return new PullRequest(
                 "cg",
                 new TopicQueue("t", 0),
-                0,
+                offset,
                 new PullRequest.Size(1, Integer.MAX_VALUE, false),
                 new PullRequest.Filter("TAG", "", 0),
                 0,
                 -1);
+    }
+
+    private PullResult pull(long offset) {
         return new TestCall()
-                .run(follower.ring().feature(PullFeature.class).pullHereOrAtLeader(), request)
+                .run(follower.ring().feature(PullFeature.class).pullHereOrAtLeader(), request(offset))
                 .result();
     }
 
     @Test
     void leaderRespondsWithItsMessagesOrTheirStartOffset() {
+        Entry.follow(follower, leader);
         assertTrue(follower.view().minOffset("t", 0) > 0);
-        PullResult kept = pull();
+        PullResult kept = pull(0);
         assertEquals(
                 "first",
                 TestRing.text(
@@ -57,8 +63,26 @@ class ForwardedPullTest {
 
         leader.deleteSegments();
 
-        PullResult deleted = pull();
+        PullResult deleted = pull(0);
         assertEquals(NextAction.MOVED, deleted.nextAction());
         assertEquals(leader.view().minOffset("t", 0), deleted.found().nextOffset());
+    }
+
+    @Test
+    void pullAtTheOffsetOfAResetCompletesIt() {
+        for (TestRing ring : List.of(leader, follower)) {
+            ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "t", 0, 80))));
+        }
+        Entry.follow(follower, leader);
+
+        assertEquals(NextAction.MESSAGES, pull(80).nextAction());
+        assertEquals(-1, leader.view().pendingReset("cg", "t", 0));
+    }
+
+    @Test
+    void consumerBeyondTheEndIsMoved() {
+        Entry.follow(follower, leader);
+
+        assertEquals(NextAction.MOVED, pull(1_000).nextAction());
     }
 }

@@ -2,7 +2,10 @@ package io.ringmq.broker.pull;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.raft.RaftPeer;
@@ -45,6 +48,17 @@ class StaleReplicaPullTest {
     @Test
     void followerCatchesUpBeforeAStockConsumerReadsCommittedMessagesAgain() {
         assertCatchesUpAfterCommit(ring, stockPull());
+    }
+
+    @Test
+    void followerCatchesUpForAClientThatCannotSwitchToTheLeader() {
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 0, 1))));
+        group.follow(new RaftPeer("10.0.0.2", 9911));
+        group.lagBehind(List.of(Records.deleteTopic("t")));
+
+        new TestCall()
+                .run(ring.ring().feature(PullFeature.class).pullHereOrAtLeader(), ForwardedPullTest.request(0))
+                .refusal(Refusal.Reason.UNKNOWN_TOPIC);
     }
 
     @Test
