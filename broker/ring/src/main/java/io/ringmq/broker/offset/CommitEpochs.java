@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
  * may send the consumer back, after a reset, a restore or the recreation of the topic. The leader ignores a commit of an
  * earlier epoch, because the group would skip messages. Thread-safe.
  */
-public record CommitEpochs(SharedState state, RestoredPositions restored) implements ToLongFunction<OffsetCommit> {
+public record CommitEpochs(SharedState state, StalePositions stale) implements ToLongFunction<OffsetCommit> {
     /** The epoch of a commit whose consumer may not have gone back yet. It precedes every real epoch. */
     private static final long PAST = -1;
 
@@ -19,7 +19,7 @@ public record CommitEpochs(SharedState state, RestoredPositions restored) implem
         long reset = state.pendingReset(commit.group(), commit.topic(), commit.queueId());
         boolean isCurrent = reset >= 0
                 ? reset == commit.offset()
-                : !restored.isUnconfirmed(commit.group(), commit.topic(), commit.queueId());
+                : !stale.isUnconfirmed(commit.group(), commit.topic(), commit.queueId());
         return isCurrent ? epoch : PAST;
     }
 }

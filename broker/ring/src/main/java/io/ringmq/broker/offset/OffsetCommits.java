@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>Budget for an offset that is not yet in the state is reserved on arrival, so that no offset is refused because of
  * what other clients commit.
  *
- * <p>The leader ignores an offset that is {@linkplain RestoredPositions stale}, like one that misses a pending reset.
+ * <p>The leader ignores an offset that is {@linkplain StalePositions stale}, like one that misses a pending reset.
  *
  * <p>A buffered offset is never returned to a client, because a failover could lose it. A query first flushes the
  * offset and waits until it is applied; see {@link #settled}.
@@ -57,7 +57,7 @@ public final class OffsetCommits {
 
     private final Proposals proposals;
     private final OffsetView view;
-    private final RestoredPositions restored;
+    private final StalePositions stale;
     private final TopicResolver topics;
     private final CatalogBudgets catalogBudgets;
     private final OffsetRelay relay;
@@ -90,13 +90,13 @@ public final class OffsetCommits {
     public OffsetCommits(
             Proposals proposals,
             OffsetView view,
-            RestoredPositions restored,
+            StalePositions stale,
             TopicResolver topics,
             OffsetRelay relay,
             Timer timer) {
         this.proposals = proposals;
         this.view = view;
-        this.restored = restored;
+        this.stale = stale;
         this.topics = topics;
         this.catalogBudgets = topics.creations().catalogBudgets();
         this.relay = relay;
@@ -104,9 +104,9 @@ public final class OffsetCommits {
         this.bounds = relay.bounds();
     }
 
-    /** Returns the check for positions from before a restore, which commits share with pulls and queries. */
-    public RestoredPositions restored() {
-        return restored;
+    /** Returns the check for stale positions, which commits share with pulls and queries. */
+    public StalePositions stale() {
+        return stale;
     }
 
     /**
@@ -226,7 +226,7 @@ public final class OffsetCommits {
 
     private boolean isStale(OffsetCommit commit) {
         proposals.requireStarted();
-        return restored.isStale(commit.group(), commit.topic(), commit.queueId(), commit.offset());
+        return stale.isStale(commit.group(), commit.topic(), commit.queueId(), commit.offset());
     }
 
     /** Reserves budget for an offset. An offset that is already in the state needs none. */

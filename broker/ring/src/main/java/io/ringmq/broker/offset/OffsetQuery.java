@@ -116,7 +116,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
         if (offset >= 0) {
             return OptionalLong.of(offset);
         }
-        commits.restored().allowAnyStart(query.group(), query.topic(), query.queueId());
+        commits.stale().allowAnyStart(query.group(), query.topic(), query.queueId());
         return OptionalLong.empty();
     }
 

@@ -2,11 +2,12 @@ package io.ringmq.broker.pull;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.ClientWorkers;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.offset.OffsetCommits;
-import io.ringmq.broker.offset.RestoredPositions;
+import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.OffsetCommit;
@@ -52,10 +53,11 @@ final class PullProgress {
      * first pull after it, or until the client disconnects.
      *
      * @param epoch tells the reset from an earlier one to the same offset, as when a topic is recreated twice
+     * @param origin tells apart the clients whose pulls a follower forwards over one connection
      */
-    private record Redirect(long offset, long epoch, String endpointId, int noticesLeft) {
+    private record Redirect(long offset, long epoch, String endpointId, Object origin, int noticesLeft) {
         Redirect withNoticesLeft(int count) {
-            return new Redirect(offset, epoch, endpointId, count);
+            return new Redirect(offset, epoch, endpointId, origin, count);
         }
     }
 
@@ -86,6 +88,7 @@ final class PullProgress {
                 reset.offset(),
                 offsets.progressEpoch(pull.group(), pull.topic()),
                 call.client().id(),
+                ClientWorkers.originOf(call).connection(),
                 NOTICES);
         Redirect before = redirects.getOrDefault(Target.of(pull), first);
         int left = before.withNoticesLeft(NOTICES).equals(first) ? before.noticesLeft() : NOTICES;
@@ -101,37 +104,39 @@ final class PullProgress {
         redirects.values().removeIf(redirect -> redirect.endpointId().equals(client.id()));
     }
 
-    /** Returns whether the group is {@linkplain RestoredPositions unconfirmed} in the queue of a pull. */
+    /** Returns whether the group is {@linkplain StalePositions unconfirmed} in the queue of a pull. */
     boolean isUnconfirmed(PullRequest pull) {
-        return commits.restored().isUnconfirmed(pull.group(), pull.topic(), pull.queueId());
+        return commits.stale().isUnconfirmed(pull.group(), pull.topic(), pull.queueId());
     }
 
     /** Returns whether the offset of a pull may be from before a restore. Called on the leader. */
     boolean isStale(PullRequest pull) {
-        return commits.restored().isStale(pull.group(), pull.topic(), pull.queueId(), pull.offset())
+        return commits.stale().isStale(pull.group(), pull.topic(), pull.queueId(), pull.offset())
                 && pull.offset() > offsets.minOffset(pull.topic(), pull.queueId());
     }
 
     /** Records the offset at which the consumer of a pull may continue. */
     void reached(PullRequest pull, long nextOffset) {
-        commits.restored().reached(pull.group(), pull.topic(), pull.queueId(), nextOffset);
+        commits.stale().reached(pull.group(), pull.topic(), pull.queueId(), nextOffset);
     }
 
     /**
-     * Starts a group that {@linkplain RestoredPositions#lacksReset lacks its reset} at the first message, and returns
+     * Starts a group that {@linkplain StalePositions#lacksReset lacks its reset} where it resumes, and returns
      * whether it does so. Called on the leader.
      *
      * @param then runs after the proposal, whatever its outcome
      */
     boolean resetsLate(Call call, PullRequest pull, Runnable then) {
-        if (!commits.restored().lacksReset(pull.group(), pull.topic(), pull.queueId())) {
+        if (!commits.stale().lacksReset(pull.group(), pull.topic(), pull.queueId())) {
             return false;
         }
-        List<OffsetCommit> first = List.of(new OffsetCommit(pull.group(), pull.topic(), pull.queueId(), 0));
+        long offset = Math.max(0, offsets.nextOffset(pull.group(), pull.topic(), pull.queueId()));
+        List<OffsetCommit> first = List.of(new OffsetCommit(pull.group(), pull.topic(), pull.queueId(), offset));
         ProposedRecord start = isStale(pull) ? Records.resetOffsets(first) : Records.commitOffsets(first);
         proposals.propose(
                 List.of(
-                        Records.condition(new OffsetCondition(pull.group(), pull.topic(), pull.queueId(), -1, 0, 1)),
+                        Records.condition(
+                                new OffsetCondition(pull.group(), pull.topic(), pull.queueId(), -1, offset, 1)),
                         commits.cost(call, first).attachTo(start)),
                 Outcome.of(results -> then.run(), why -> then.run()));
         return true;

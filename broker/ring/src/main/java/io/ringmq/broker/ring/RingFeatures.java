@@ -40,7 +40,7 @@ import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.offset.OffsetFeature;
 import io.ringmq.broker.offset.OffsetRelay;
 import io.ringmq.broker.offset.OffsetWire;
-import io.ringmq.broker.offset.RestoredPositions;
+import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopLimits;
 import io.ringmq.broker.proposal.ClockFeature;
@@ -183,16 +183,15 @@ final class RingFeatures {
     }
 
     private OffsetCommits makeCommits(Peers toLeader) {
-        RestoredPositions restored =
-                new RestoredPositions(view, proposals.clock(), membership.consumers()::isBroadcasting);
+        StalePositions stale = new StalePositions(view, proposals.clock(), membership.consumers()::isBroadcasting);
         OffsetRelay relay = new OffsetRelay(
                 leader,
                 toLeader,
                 runtime.timer(),
                 settings.offsets(),
-                new CommitEpochs(view, restored),
+                new CommitEpochs(view, stale),
                 runtime.moderation()::isSaturated);
-        return new OffsetCommits(proposals, view, restored, topics, relay, runtime.timer());
+        return new OffsetCommits(proposals, view, stale, topics, relay, runtime.timer());
     }
 
     private void forget(Set<String> deletedTopics, Set<String> deletedGroups) {

@@ -9,10 +9,8 @@ import io.ringmq.broker.state.ExpiryCommand.ExpireGroup;
 import io.ringmq.broker.state.ExpiryCommand.MarkIdleGroups;
 import io.ringmq.store.state.StateBatch;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -193,9 +191,7 @@ final class CoreRecordApplier implements StatePart {
             return new Skipped();
         }
         if (mayExpireWithBacklog) {
-            Map<TopicQueue, Long> finalOffsets = new HashMap<>(offsets.committedOffsets(group));
-            finalOffsets.keySet().removeIf(queue -> !remaining.contains(queue.topic()));
-            shared.expired().put(batch, group, finalOffsets, catalog);
+            shared.expired().put(batch, group, remaining, offsets, catalog);
         } else {
             shared.expired().put(batch, group, remaining, physicalOffset);
         }

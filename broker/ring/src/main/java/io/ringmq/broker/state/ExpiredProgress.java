@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  table            key                                 value
- *  "expiredOffset"  group hash, topic id, queue id      the committed offset
+ *  "expiredOffset"  group hash, topic id, queue id      the committed offset; -2 minus the offset of a pending reset
  *  "expiredTopic"   group hash, topic hash              0: the group has consumed from a topic of this name
  *  "expired"        group hash, topic hash              physical offset before which the group had consumed all of the topic
  * </pre>
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExpiredProgress {
     static final long NONE = GenerationalTable.NONE;
 
+    private static final long PENDING = -2;
     private static final int GENERATION_ENTRIES = 250_000;
 
     private final GenerationalTable offsets;
@@ -66,15 +67,16 @@ public final class ExpiredProgress {
      * Records the offsets at which a group stopped. Call this before removing them. Earlier records for other queues
      * are kept.
      */
-    void put(StateBatch batch, String group, Map<TopicQueue, Long> committed, CatalogState catalog) {
+    void put(StateBatch batch, String group, Set<String> topicNames, OffsetView committed, CatalogState catalog) {
         Set<String> consumed = new TreeSet<>();
         Map<QueueKey, Long> finalOffsets =
                 new TreeMap<>(Comparator.comparingInt(QueueKey::topicId).thenComparingInt(QueueKey::queueId));
-        committed.forEach((queue, offset) -> {
+        committed.committedOffsets(group).forEach((queue, offset) -> {
             Topic topic = catalog.find(queue.topic());
-            if (topic != null) {
+            if (topic != null && topicNames.contains(queue.topic())) {
+                boolean isPending = committed.pendingReset(group, queue.topic(), queue.queueId()) >= 0;
                 consumed.add(queue.topic());
-                finalOffsets.put(new QueueKey(topic.id(), queue.queueId()), offset);
+                finalOffsets.put(new QueueKey(topic.id(), queue.queueId()), isPending ? PENDING - offset : offset);
             }
         });
         if (!finalOffsets.isEmpty()) {
@@ -99,12 +101,18 @@ public final class ExpiredProgress {
         return unwritten.containsKey(group) || topics.contains(hash(group)) || positions.contains(hash(group));
     }
 
-    /** Returns whether the group has stopped in an earlier topic of this name, and not in this one. Thread-safe. */
-    public boolean isOfEarlierTopic(String group, Topic topic) {
-        return !topics.isEmpty()
-                && !unwritten.containsKey(group)
-                && topics.get(hash(group), hash(topic.config().name())) != NONE
-                && !offsets.contains(hash(group), topic.id());
+    /**
+     * Returns whether the group has expired in a topic of this name, and no consumer had confirmed an offset in this
+     * queue of this topic. Thread-safe.
+     */
+    public boolean isUnconfirmed(String group, Topic topic, int queueId) {
+        return physicalOffset(group, topic.config().name()) != NONE && stored(group, topic, queueId) < 0;
+    }
+
+    private long stored(String group, Topic topic, int queueId) {
+        FinalProgress progress = unwritten.get(group);
+        Long latest = progress == null ? null : progress.offsets.get(new QueueKey(topic.id(), queueId));
+        return latest == null ? offsets.get(hash(group), topic.id(), queueId) : latest;
     }
 
     /** Called when the open write batch has been written. */
@@ -121,11 +129,9 @@ public final class ExpiredProgress {
         if (topic == null || position == NONE) {
             return NONE;
         }
-        FinalProgress progress = unwritten.get(group);
-        Long latest = progress == null ? null : progress.offsets.get(new QueueKey(topic.id(), queueId));
-        long offset = latest == null ? offsets.get(hash(group), topic.id(), queueId) : latest;
-        if (offset != NONE) {
-            return offset;
+        long stored = stored(group, topic, queueId);
+        if (stored != NONE) {
+            return stored < 0 ? PENDING - stored : stored;
         }
         String name = topic.config().name();
         long first = position == 0 ? 0 : queues.firstFrom(name, queueId, position);

@@ -68,11 +68,11 @@ final class GenerationalTable {
         return NONE;
     }
 
-    /** Returns whether the key of any entry begins with these parts. */
-    boolean contains(long... firstParts) {
+    /** Returns whether the key of any entry begins with this part. */
+    boolean contains(long firstPart) {
         boolean[] found = {false};
         for (int generation = newest(); generation >= oldest() && !found[0]; generation--) {
-            KeyRange range = KeyRange.prefix(key(generation, firstParts));
+            KeyRange range = KeyRange.prefix(key(generation, firstPart));
             store.scan(Family.META, range, StateStore.Direction.ASCENDING, (key, value) -> {
                 found[0] = true;
                 return false;

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  *               leaderAddress                                              payload of LEADER_ADDRESS
  *               changedSettings                                            payload of PUT_SETTINGS
  *               ringAge | groupOrigin/ group | idleGroup/ group            see IdleGroups
- *               expiredCount | expired/ ...                                see ExpiredProgress
+ *               expired ...                                                see ExpiredProgress
  *               incarnation | lastEpoch | groupEpochs/ | topicEpochs/      see Epochs
  *               restoredAt | lastVersions/ | versions/ | ends/             see RingHistory
  *               formerConsumers/ topic                                     see FormerConsumers

@@ -79,15 +79,59 @@ class RecreatedTopicTest {
         assertEquals(messages, ring.view().committedOffset("cg", topic, 0));
     }
 
-    private void expireAndRecreate() {
+    private void expire() {
         ring.handle(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
                         .withBody("groupExpirySec=80".getBytes(StandardCharsets.UTF_8)))
                 .response(ResponseCode.SUCCESS);
         ring.timer.advance(160_000);
         assertEquals(-1, ring.view().committedOffset("cg", "t", 0));
+    }
+
+    private void expireAndRecreate() {
+        expire();
+        recreate();
+    }
+
+    private void recreate() {
         delete("t");
-        ring.createTopic("t", 1);
+        ring.createTopic("t", 2);
         send("t", 8);
+    }
+
+    @Test
+    void groupThatExpiresBeforeItHasSeenTheNewTopicSkipsNothing() {
+        recreate();
+        expire();
+
+        assertNothingIsSkipped("t", 8);
+    }
+
+    @Test
+    void groupThatReturnsInAnotherQueueAndExpiresAgainSkipsNothing() {
+        expireAndRecreate();
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit("cg", "t", 1, 0))));
+        expire();
+
+        assertNothingIsSkipped("t", 8);
+    }
+
+    @Test
+    void laterResetOfTheNewTopicOutlivesAnExpiry() {
+        recreate();
+        ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "t", 0, 2))));
+        expire();
+
+        Command moved = ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.PULL_OFFSET_MOVED);
+        assertEquals(2, PullMessageResponseHeader.parse(moved).nextBeginOffset());
+    }
+
+    @Test
+    void groupThatExpiresAfterItHasSeenTheNewTopicIsNotReset() {
+        recreate();
+        commit("t", 0);
+        expire();
+
+        ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.SUCCESS);
     }
 
     @Test

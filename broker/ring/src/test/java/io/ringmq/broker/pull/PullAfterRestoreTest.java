@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ringmq.broker.offset.RestoredPositions;
+import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ExpiryCommand;
 import io.ringmq.broker.state.OffsetCommit;
@@ -256,8 +256,8 @@ class PullAfterRestoreTest {
     void onlyGroupsThatAreServedNewMessagesTakeUpTheMemoryOfPositions() {
         restoreAndSend();
         SharedState state = ring.parts().shared();
-        RestoredPositions positions =
-                new RestoredPositions(state, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), group -> false);
+        StalePositions positions =
+                new StalePositions(state, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), group -> false);
         positions.reached("cg", "in", 0, 5);
         for (int i = 0; i < 10_000; i++) {
             assertTrue(positions.isStale("other-" + i, "in", 0, 4));

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the positions that consumers kept from before a restore. A restored queue issues its lost offsets again, so
- * a consumer that continued at such a position would skip new messages. Thread-safe.
+ * Recognizes the positions that consumers kept from before a restore or a recreation. A restored queue issues its lost
+ * offsets again, so a consumer that continued at such a position would skip new messages. Thread-safe.
  *
  * <p>A group is <em>unconfirmed</em> in a queue until it has committed an offset beyond the restored end. Until then the
  * leader serves its pulls, and a position is <em>stale</em> if it is beyond both the group's progress and everything that
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A consumer that chooses its own position looks the same, so the check ends {@value #CHECK_MS} ms after the restore.
  * If the leader changes or evicts what it has served, consumers go back once more.
  *
- * <p>A recreated topic issues its offsets again too. Its groups get a reset, except those that have expired. Such a group
+ * <p>A recreated topic issues its offsets again too. Its groups get a reset, but an expired group lacks it. Such a group
  * is unconfirmed until its first pull gives it an offset in the queue.
  */
-public final class RestoredPositions {
+public final class StalePositions {
     static final long CHECK_MS = 600_000;
 
     private static final int MAX_QUEUES = 8_192;
@@ -57,7 +57,7 @@ public final class RestoredPositions {
      *
      * @param isBroadcasting tests whether the consumers of a group keep their own offsets, and so are not checked
      */
-    public RestoredPositions(SharedState state, Clock ringClock, Predicate<String> isBroadcasting) {
+    public StalePositions(SharedState state, Clock ringClock, Predicate<String> isBroadcasting) {
         this.state = state;
         this.ringClock = ringClock;
         this.isBroadcasting = isBroadcasting;
@@ -68,7 +68,7 @@ public final class RestoredPositions {
         return unconfirmed(group, topic, queueId) != null;
     }
 
-    /** Returns whether the group had expired when the topic was recreated, and still has no offset in the queue. */
+    /** Returns whether the group may have expired before it saw a recreated topic, and still has no offset in the queue. */
     public boolean lacksReset(String group, String topic, int queueId) {
         Key key = unconfirmed(group, topic, queueId);
         return key != null && key.queue.restoreOffset == NO_RESTORE;
@@ -117,7 +117,7 @@ public final class RestoredPositions {
             return null;
         }
         if (restore == null || !isRestored) {
-            return state.expired().isOfEarlierTopic(group, topic)
+            return state.expired().isUnconfirmed(group, topic, queueId)
                     ? new Key(group, new Queue(NO_RESTORE, topic.id(), queueId), Long.MAX_VALUE, false)
                     : null;
         }
