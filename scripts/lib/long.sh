@@ -98,6 +98,7 @@ run_system_tests() {
 run_built_tests() {
   local started=$PARTS_DIR/started status=0
   touch "$started"
+  remove_test_summaries
   maven verify --fail-at-end -Dringmq.long=true -Dexec.skip=true -Denforcer.skip=true -Dmdep.skip=true "$@" || status=$?
   slowest_classes "$started"
   [ "$status" -eq 0 ] || return "$status"
