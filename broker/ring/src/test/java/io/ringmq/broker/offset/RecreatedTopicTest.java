@@ -123,6 +123,20 @@ class RecreatedTopicTest {
 
         Command moved = ring.pull(TestRing.pullHeader("t", OLD_MESSAGES, "*")).response(ResponseCode.PULL_OFFSET_MOVED);
         assertEquals(2, PullMessageResponseHeader.parse(moved).nextBeginOffset());
+        assertEquals(2, ring.view().pendingReset("cg", "t", 0));
+    }
+
+    @Test
+    void groupThatExpiredBeforeAnUpgradeSkipsNothing() {
+        ring = TestRing.upgraded(null);
+        consume();
+        ring.propose(new ExpiryCommand.MarkIdleGroups(0, List.of("cg"), List.of()).toRecord());
+        ring.propose(new ExpiryCommand.ExpireGroup("cg", 0, OLD_MESSAGES, true, List.of()).toRecord());
+        assertEquals(-1, ring.view().committedOffset("cg", "t", 0));
+        ring.raiseLevel();
+        recreate();
+
+        assertNothingIsSkipped("t", 8);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ringmq.broker.pull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.call.RemotingEndpoint;
 import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.pull.PullResult.NextAction;
 import io.ringmq.broker.ring.Entry;
@@ -10,6 +11,7 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicQueue;
+import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.remoting.message.MessageLayout;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class ForwardedPullTest {
     private final TestRing leader = filled(new TestRing());
     private final TestRing follower = filled(new TestRing());
+    private final TestCall call = new TestCall();
 
     ForwardedPullTest() {
         follower.deleteSegments();
@@ -45,8 +48,7 @@ class ForwardedPullTest {
     }
 
     private PullResult pull(long offset) {
-        return new TestCall()
-                .run(follower.ring().feature(PullFeature.class).pullHereOrAtLeader(), request(offset))
+        return call.run(follower.ring().feature(PullFeature.class).pullHereOrAtLeader(), request(offset))
                 .result();
     }
 
@@ -68,12 +70,27 @@ class ForwardedPullTest {
         assertEquals(leader.view().minOffset("t", 0), deleted.found().nextOffset());
     }
 
-    @Test
-    void pullAtTheOffsetOfAResetCompletesIt() {
+    private void resetAndFollow() {
         for (TestRing ring : List.of(leader, follower)) {
             ring.propose(Records.resetOffsets(List.of(new OffsetCommit("cg", "t", 0, 80))));
         }
         Entry.follow(follower, leader);
+    }
+
+    @Test
+    void clientThatIgnoresAResetDoesNotHideItFromAnother() {
+        resetAndFollow();
+        for (int i = 0; i < 16; i++) {
+            assertEquals(NextAction.MOVED, pull(79).nextAction());
+        }
+        call.client = new RemotingEndpoint(new FakeConnection(50_003));
+
+        assertEquals(NextAction.MOVED, pull(79).nextAction());
+    }
+
+    @Test
+    void pullAtTheOffsetOfAResetCompletesIt() {
+        resetAndFollow();
 
         assertEquals(NextAction.MESSAGES, pull(80).nextAction());
         assertEquals(-1, leader.view().pendingReset("cg", "t", 0));
