@@ -43,6 +43,19 @@ public final class BatchBody {
         return entries;
     }
 
+    /** Counts the messages up to the first one whose size is invalid, without decoding them. */
+    public static int count(ByteBuffer batch) {
+        int messages = 0;
+        for (int at = batch.position(); batch.limit() - at >= FIXED_BYTES; messages++) {
+            int size = batch.getInt(at);
+            if (size < FIXED_BYTES || size > batch.limit() - at) {
+                break;
+            }
+            at += size;
+        }
+        return messages;
+    }
+
     private static BatchEntry readEntry(ByteBuffer batch, int index) {
         int start = batch.position();
         int size = batch.remaining() < 4 ? -1 : batch.getInt(start);

@@ -1,6 +1,8 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.access.Access;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
 import java.util.List;
@@ -30,6 +32,9 @@ public record RequestSpec(
     private static final int SMALL_BYTES = 60 << 10;
 
     private static final int MAX_BYTES_PER_CHAR = 6;
+
+    /** About the size of the fields and properties that a ring adds to each message. */
+    private static final int STORED_OVERHEAD_BYTES = 200;
 
     /** All rows. */
     public static final List<RequestSpec> ALL = RequestSpecs.create();
@@ -113,7 +118,18 @@ public record RequestSpec(
     public static boolean isBulky(Command request) {
         return !has(request.code(), Trait.QUICK)
                 || request.body().remaining() + (long) MAX_BYTES_PER_CHAR * CommandCodec.estimatedHeadBytes(request)
-                        > SMALL_BYTES;
+                        > SMALL_BYTES
+                || (of(request.code()).forwarding == ForwardingPolicy.SEND && storedBytes(request) > SMALL_BYTES);
+    }
+
+    /**
+     * Estimates the size of a batch in the log, where each message has a copy of the batch's properties. Any send code
+     * can carry a batch, and other bodies rarely look like one.
+     */
+    private static long storedBytes(Command send) {
+        long addedBytes = STORED_OVERHEAD_BYTES
+                + (long) SendMessageHeader.properties(send).length();
+        return send.body().remaining() + addedBytes * BatchBody.count(send.body());
     }
 
     /** Returns whether a request has a body although its code has {@link Trait#NO_BODY}. */

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.access.Access;
+import io.ringmq.remoting.message.BatchBody;
+import io.ringmq.remoting.message.BatchEntry;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.RequestSpec.Trait;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,30 @@ class RequestSpecTest {
             assertTrue(RequestSpec.isBulky(Command.request(code, Map.of())));
             assertThrows(
                     IllegalArgumentException.class, () -> HandlerTable.builder().on(code, (request, responder) -> {}));
+        }
+    }
+
+    private static Command batch(int messages, String sharedProperties) {
+        return Command.request(RequestCode.SEND_BATCH_MESSAGE, Map.of("b", "orders", "i", sharedProperties))
+                .withBody(
+                        BatchBody.encode(Collections.nCopies(messages, new BatchEntry(0, ByteBuffer.allocate(1), ""))));
+    }
+
+    @Test
+    void batchIsBulkyIfItIsLargeOnceStored() {
+        String keys = "KEYS\1" + "k ".repeat(500);
+
+        assertFalse(RequestSpec.isBulky(batch(100, "")));
+        assertFalse(RequestSpec.isBulky(batch(2, keys)));
+        assertTrue(RequestSpec.isBulky(batch(100, keys)));
+        assertTrue(RequestSpec.isBulky(batch(1_000, "")));
+    }
+
+    @Test
+    void malformedBatchIsLeftToItsHandler() {
+        for (int size : List.of(Integer.MIN_VALUE, 0, 63, Integer.MAX_VALUE)) {
+            assertFalse(RequestSpec.isBulky(
+                    batch(1, "").withBody(ByteBuffer.allocate(64).putInt(0, size))));
         }
     }
 
