@@ -93,6 +93,17 @@ public final class SendHeaders {
             return properties == null ? "" : properties;
         }
 
+        /** Returns whether a request is a send of a batch, without parsing its other fields. */
+        public static boolean isBatch(Command command) {
+            return switch (command.code()) {
+                case RequestCode.SEND_BATCH_MESSAGE -> true;
+                case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2 ->
+                    Boolean.parseBoolean(
+                            command.fields().get((new HeaderReader(command).has(SHORT.topic) ? SHORT : LONG).batch));
+                default -> false;
+            };
+        }
+
         /** Returns the fields with their short names, for codes 310, 320 and 325. */
         @Override
         public Map<String, String> toFields() {

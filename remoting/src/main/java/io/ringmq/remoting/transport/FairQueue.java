@@ -49,11 +49,12 @@ final class FairQueue {
     }
 
     /** @param admitted whether the task continues a request that was admitted before; {@link #newRequests} does not count it */
-    void add(Origin origin, Runnable work, boolean admitted) {
+    Task add(Origin origin, Runnable work, boolean admitted) {
         Share client = root.child(origin.client());
         Share connection = client.child(origin.connection());
         idle.remove(connection);
-        connection.tasks.add(new Task(work, admitted, connection));
+        Task task = new Task(work, admitted, connection);
+        connection.tasks.add(task);
         connection.newRequests += admitted ? 0 : 1;
         if (connection.tasks.size() == 1) {
             if (client.ready.isEmpty()) {
@@ -61,13 +62,39 @@ final class FairQueue {
             }
             enqueue(connection);
         }
+        return task;
     }
 
     /** Returns the number of queued new requests of a connection. */
     int newRequests(Origin origin) {
-        Share client = root.children.get(origin.client());
-        Share connection = client == null ? null : client.children.get(origin.connection());
+        Share connection = find(origin);
         return connection == null ? 0 : connection.newRequests;
+    }
+
+    /** Returns whether a connection has a queued or running task. */
+    boolean isActive(Origin origin) {
+        Share connection = find(origin);
+        return connection != null && !idle.contains(connection);
+    }
+
+    private @Nullable Share find(Origin origin) {
+        Share client = root.children.get(origin.client());
+        return client == null ? null : client.children.get(origin.connection());
+    }
+
+    /** Removes a queued task before its turn. It counts as running until {@link #finish} is called. */
+    void remove(Task task) {
+        Share connection = task.connection;
+        connection.tasks.remove(task);
+        connection.newRequests -= task.admitted ? 0 : 1;
+        connection.running++;
+        if (connection.tasks.isEmpty()) {
+            Share client = connection.parent();
+            client.ready.remove(connection);
+            if (client.ready.isEmpty()) {
+                root.ready.remove(client);
+            }
+        }
     }
 
     /** Returns the next task, for which {@link #finish} must be called, or null if the queue is empty. */

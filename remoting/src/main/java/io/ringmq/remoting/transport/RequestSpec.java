@@ -119,13 +119,10 @@ public record RequestSpec(
         return !has(request.code(), Trait.QUICK)
                 || request.body().remaining() + (long) MAX_BYTES_PER_CHAR * CommandCodec.estimatedHeadBytes(request)
                         > SMALL_BYTES
-                || (of(request.code()).forwarding == ForwardingPolicy.SEND && storedBytes(request) > SMALL_BYTES);
+                || (SendMessageHeader.isBatch(request) && storedBytes(request) > SMALL_BYTES);
     }
 
-    /**
-     * Estimates the size of a batch in the log, where each message has a copy of the batch's properties. Any send code
-     * can carry a batch, and other bodies rarely look like one.
-     */
+    /** Estimates the size of a batch in the log, where each message has a copy of the batch's properties. */
     private static long storedBytes(Command send) {
         long addedBytes = STORED_OVERHEAD_BYTES
                 + (long) SendMessageHeader.properties(send).length();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -41,6 +42,10 @@ class FloodsTest {
             .on(ECHO, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(HOLD, Cost.EVENT_LOOP, (request, responder) -> held.add(() -> succeed(request, responder)))
             .on(HOLD_ON_WORKER, Cost.BOUNDED, (request, responder) -> held.add(() -> succeed(request, responder)))
+            .on(
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    Cost.EVENT_LOOP,
+                    (request, responder) -> held.add(() -> succeed(request, responder)))
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
             .on(CALL_BACK, Cost.EVENT_LOOP, FloodsTest::callBack)
             .build();
@@ -77,10 +82,14 @@ class FloodsTest {
         }
     }
 
-    @Test
-    void blockedForwardedRequestsDoNotDelayLaterOnes() {
+    @ParameterizedTest
+    @ValueSource(ints = {HOLD_ON_WORKER, RequestCode.SEND_BATCH_MESSAGE})
+    void blockedForwardedRequestsDoNotDelayLaterOnes(int code) {
+        Command forwarded = code == HOLD_ON_WORKER
+                ? LeaderFields.redirectable(request(code))
+                : LeaderFields.relayedSend(request(code), "127.0.0.1:1");
         for (int i = 0; i < FLOOD; i++) {
-            var unused = client.invoke(address, LeaderFields.redirectable(request(HOLD_ON_WORKER)), TIMEOUT_MS);
+            var unused = client.invoke(address, forwarded, TIMEOUT_MS);
         }
         assertEquals(
                 ResponseCode.SUCCESS,

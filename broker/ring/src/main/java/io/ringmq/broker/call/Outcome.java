@@ -87,6 +87,35 @@ public interface Outcome<T> {
         };
     }
 
+    /** Returns an outcome that runs an action, whatever the result is, and then completes this outcome. */
+    default Outcome<T> always(Runnable action) {
+        return new Step<>(this) {
+            @Override
+            public void done(T result) {
+                action.run();
+                Outcome.this.done(result);
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                action.run();
+                super.refused(refusal);
+            }
+
+            @Override
+            public void unknown(String reason) {
+                action.run();
+                super.unknown(reason);
+            }
+
+            @Override
+            public void failed(RuntimeException failure) {
+                action.run();
+                super.failed(failure);
+            }
+        };
+    }
+
     /** The outcome of one step, which propagates its failures to the outcome of the enclosing operation. */
     abstract class Step<R> implements Outcome<R> {
         private final Outcome<?> parent;

@@ -84,7 +84,8 @@ public final class SendFeature implements Feature {
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
-                ring.throttle());
+                ring.throttle(),
+                new BatchWindow(limits.batchWindow(), proposals, runtime));
         sendBacks = new SendBackOperation(ring, later);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());

@@ -12,8 +12,12 @@ import java.util.Map;
  * @param maxBodyBytes the maximum size of a message body, and of an entire batch
  * @param maxBatchMessages the maximum number of messages in a batch
  * @param maxDelayMs the longest delay of a timed message
+ * @param batchWindow the number of messages in flight in batches at which further batches wait
  */
-public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs) {
+public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs, int batchWindow) {
+    /** Allows two of the largest batches, so that one is replicated while the other is applied. */
+    private static final int BATCH_WINDOW = 16_384;
+
     /** The largest body that a leader of release 0.1.0 can redeliver. */
     private static final int FIRST_LEVEL_BYTES = 4 << 20;
 
@@ -23,11 +27,17 @@ public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs
      */
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
+    public SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs) {
+        this(maxBodyBytes, maxBatchMessages, maxDelayMs, BATCH_WINDOW);
+    }
+
     /** Returns these limits, with the body size reduced to what the ring can handle at every later stage. */
     SendLimits within(int featureLevel, long segmentBytes) {
         long supported = Math.max(segmentBytes / 2, segmentBytes - ENTRY_OVERHEAD_BYTES);
         supported = featureLevel < FeatureLevel.LEVEL_2 ? Math.min(supported, FIRST_LEVEL_BYTES) : supported;
-        return maxBodyBytes <= supported ? this : new SendLimits((int) supported, maxBatchMessages, maxDelayMs);
+        return maxBodyBytes <= supported
+                ? this
+                : new SendLimits((int) supported, maxBatchMessages, maxDelayMs, batchWindow);
     }
 
     /** Returns these limits with the ring's changed settings applied; see {@link LiveKey}. */
@@ -35,7 +45,10 @@ public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs
         return changes.isEmpty()
                 ? this
                 : new SendLimits(
-                        LiveKey.MAX_MESSAGE_BYTES.effectiveValue(changes, maxBodyBytes), maxBatchMessages, maxDelayMs);
+                        LiveKey.MAX_MESSAGE_BYTES.effectiveValue(changes, maxBodyBytes),
+                        maxBatchMessages,
+                        maxDelayMs,
+                        batchWindow);
     }
 
     /**

@@ -24,6 +24,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
     private final SendRecords records;
     private final SendResultFactory results;
     private final Throttle throttle;
+    private final BatchWindow batches;
 
     SendOperation(
             Proposals proposals,
@@ -31,21 +32,32 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
             IncomingMessageFactory incoming,
             SendRecords records,
             SendResultFactory results,
-            Throttle throttle) {
+            Throttle throttle,
+            BatchWindow batches) {
         this.proposals = proposals;
         this.routing = routing;
         this.incoming = incoming;
         this.records = records;
         this.results = results;
         this.throttle = throttle;
+        this.batches = batches;
     }
 
     @Override
     public void run(Call call, SendRequest send, Outcome<SendResult> outcome) {
+        if (batches.mustWait(call, send)) {
+            batches.await(call, send, outcome, () -> store(call, send, outcome));
+        } else {
+            store(call, send, outcome);
+        }
+    }
+
+    /** Proposes a send, and returns its cost in the {@link BatchWindow}. */
+    private long store(Call call, SendRequest send, Outcome<SendResult> outcome) {
         Refusal diskFull = proposals.diskFullRefusal();
         if (diskFull != null) {
             outcome.refused(diskFull);
-            return;
+            return 0;
         }
         PriorityRouting.Routed routed = route(call, send, routing.destination(call, send));
         Destination destination = routed.destination();
@@ -55,9 +67,15 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         records.add(proposed, call, send.sequence(), destination, messages);
         Outcome<SendResult> admitted =
                 throttle.isActive() ? throttle.admit(call, List.of(send.inflow(messages.size())), outcome) : outcome;
-        if (admitted != null) {
-            proposals.produce(call, proposed, admitted.from(results.resultMapper(send, destination, messages, first)));
+        if (admitted == null) {
+            return 0;
         }
+        var applied = admitted.from(results.resultMapper(send, destination, messages, first));
+        if (send.batch() != null) {
+            return batches.propose(messages, applied, counted -> proposals.produce(call, proposed, counted));
+        }
+        proposals.produce(call, proposed, applied);
+        return 0;
     }
 
     private PriorityRouting.Routed route(Call call, SendRequest send, Destination requested) {

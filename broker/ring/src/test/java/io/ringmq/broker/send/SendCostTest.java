@@ -42,7 +42,7 @@ class SendCostTest {
         return ring.handle(batchOf(messages, messageProperties, shared));
     }
 
-    private static Command batchOf(int messages, String messageProperties, String shared) {
+    static Command batchOf(int messages, String messageProperties, String shared) {
         List<BatchEntry> entries =
                 Collections.nCopies(messages, new BatchEntry(0, ByteBuffer.allocate(1), messageProperties));
         SendMessageHeader header =
@@ -50,7 +50,7 @@ class SendCostTest {
         return Command.request(RequestCode.SEND_BATCH_MESSAGE, header).withBody(BatchBody.encode(entries));
     }
 
-    private static String keys(int words) {
+    static String keys(int words) {
         return "KEYS\1" + "k ".repeat(words - 1) + "last\2";
     }
 
@@ -82,26 +82,35 @@ class SendCostTest {
         batch(250, keys(1), keys(1_000)).response(ResponseCode.SUCCESS);
     }
 
-    /** Sends each batch before the previous ones are applied. */
+    /** Sends each message before the previous ones are applied. */
     private void overlapping(List<Integer> keysOfEach, List<Reply> replies) {
         if (keysOfEach.size() > 1) {
             ring.beforeNextProposal(() -> overlapping(keysOfEach.subList(1, keysOfEach.size()), replies));
         }
         Reply reply = new Reply(ring.connection);
         replies.add(reply);
-        Objects.requireNonNull(ring.ring().handlers().find(RequestCode.SEND_BATCH_MESSAGE))
+        Objects.requireNonNull(ring.ring().handlers().find(RequestCode.SEND_MESSAGE_V2))
                 .handler()
-                .handle(batchOf(250, "", keys(keysOfEach.get(0))), reply);
+                .handle(
+                        Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", keys(keysOfEach.get(0))))
+                                .withBody(new byte[1]),
+                        reply);
     }
 
     @Test
-    void threeMaximumCostSendsInFlightDoNotBlockOrdinarySends() {
+    void theMaximumOfPendingKeysDoesNotBlockOrdinarySends() {
         List<Reply> replies = new ArrayList<>();
-        overlapping(List.of(400, 400, 400, 8, 400), replies);
-        overlapping(List.of(400), replies);
+        int fitting = PendingKeys.MAX_KEYS / 4_000;
+        List<Integer> keysOfEach = new ArrayList<>(Collections.nCopies(fitting, 4_000));
+        keysOfEach.addAll(List.of(8, 4_000));
+        overlapping(keysOfEach, replies);
+        overlapping(List.of(4_000), replies);
         assertEquals(
                 List.of(0, 0, 0, 0, ResponseCode.SYSTEM_BUSY, 0),
-                replies.stream().map(reply -> reply.response().code()).toList());
+                replies.stream()
+                        .skip(fitting - 3L)
+                        .map(reply -> reply.response().code())
+                        .toList());
     }
 
     @Test

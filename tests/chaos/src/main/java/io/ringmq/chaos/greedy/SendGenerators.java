@@ -105,6 +105,13 @@ final class SendGenerators {
                                         i -> ""))
                         .withPriorityPatterns(LoadPattern.FLOOD),
                 RemotingGenerator.of(
+                                "batch-small-with-keys",
+                                code,
+                                USE,
+                                // Small enough to share a follower's connection with single messages.
+                                d -> batch(d, RingFixture.SINK, keys(400), 20, 1, i -> ""))
+                        .withPriorityPatterns(LoadPattern.CROWD),
+                RemotingGenerator.of(
                         "batch-keys-of-every-message",
                         code,
                         USE,

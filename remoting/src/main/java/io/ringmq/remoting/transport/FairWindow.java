@@ -1,0 +1,137 @@
+package io.ringmq.remoting.transport;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the total cost of asynchronous requests in flight. While the window is full, requests wait in a {@link
+ * FairQueue}. A request learns its cost only when it runs, so the last one may exceed the limit. Waiting requests run
+ * one at a time, which keeps the order of each connection. Thread-safe.
+ */
+public final class FairWindow {
+    private final long maxCost;
+    private final long maxWaitMs;
+    private final LongSupplier uptimeMs;
+    private final Executor executor;
+    private final FairQueue queue = new FairQueue();
+    /** The queued requests, the oldest first. The limit on the bytes of requests in flight covers them. */
+    private final Map<FairQueue.Task, Waiter> waiters = new LinkedHashMap<>();
+
+    private long inFlightCost;
+    private boolean isDraining;
+    /** Whether a request is queued, or has just left the queue and is running. */
+    private volatile boolean hasBacklog;
+
+    /** A request that has to wait. */
+    @FunctionalInterface
+    public interface Request {
+        /**
+         * Runs on the executor, and returns the cost to charge to its origin.
+         *
+         * @param timedOut true if the request has waited too long, in which case the window may still be full
+         */
+        long run(boolean timedOut);
+    }
+
+    public FairWindow(long maxCost, long maxWaitMs, LongSupplier uptimeMs, Executor executor) {
+        this.maxCost = maxCost;
+        this.maxWaitMs = maxWaitMs;
+        this.uptimeMs = uptimeMs;
+        this.executor = executor;
+    }
+
+    /** Returns whether a new request may run without waiting. */
+    public synchronized boolean isOpen() {
+        return !hasBacklog && inFlightCost < maxCost;
+    }
+
+    /** Returns whether any request waits, without taking the lock. */
+    public boolean hasBacklog() {
+        return hasBacklog;
+    }
+
+    /** Returns whether a new request would overtake an earlier one of its connection. */
+    public synchronized boolean hasBacklog(Origin origin) {
+        return queue.isActive(origin);
+    }
+
+    /** Queues a request. Timeouts are checked whenever a request is queued or released. */
+    public void await(Origin origin, Request request) {
+        synchronized (this) {
+            Waiter waiter = new Waiter(request, uptimeMs.getAsLong() + maxWaitMs);
+            waiters.put(queue.add(origin, waiter, true), waiter);
+            hasBacklog = true;
+        }
+        drain();
+    }
+
+    /** Counts a cost as in flight, and returns the idempotent action that releases it. */
+    public synchronized Runnable acquire(long cost) {
+        inFlightCost += cost;
+        AtomicLong held = new AtomicLong(cost);
+        return () -> {
+            synchronized (this) {
+                inFlightCost -= held.getAndSet(0);
+            }
+            drain();
+        };
+    }
+
+    private void drain() {
+        FairQueue.Task task;
+        Waiter waiter;
+        synchronized (this) {
+            if (isDraining || waiters.isEmpty()) {
+                return;
+            }
+            Map.Entry<FairQueue.Task, Waiter> oldest =
+                    waiters.entrySet().iterator().next();
+            if (oldest.getValue().deadlineMs <= uptimeMs.getAsLong()) {
+                oldest.getValue().timedOut = true;
+                task = oldest.getKey();
+                queue.remove(task);
+            } else if (inFlightCost < maxCost) {
+                task = Objects.requireNonNull(queue.poll());
+            } else {
+                return;
+            }
+            waiter = Objects.requireNonNull(waiters.remove(task));
+            isDraining = true;
+        }
+        executor.execute(() -> {
+            try {
+                waiter.run();
+            } finally {
+                finish(task, waiter.cost);
+                drain();
+            }
+        });
+    }
+
+    private synchronized void finish(FairQueue.Task task, long cost) {
+        queue.finish(task, cost * FairQueue.BASE_CHARGE);
+        isDraining = false;
+        hasBacklog = !waiters.isEmpty();
+    }
+
+    private static final class Waiter implements Runnable {
+        final Request request;
+        final long deadlineMs;
+        boolean timedOut;
+        long cost;
+
+        Waiter(Request request, long deadlineMs) {
+            this.request = request;
+            this.deadlineMs = deadlineMs;
+        }
+
+        @Override
+        public void run() {
+            cost = request.run(timedOut);
+        }
+    }
+}
