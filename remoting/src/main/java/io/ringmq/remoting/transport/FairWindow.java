@@ -9,12 +9,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the total cost of asynchronous requests in flight. While the window is full, requests wait in a {@link
- * FairQueue}. A request learns its cost only when it runs, so the last one may exceed the limit. Waiting requests run
+ * FairQueue}. A request learns its cost only when it runs, so the last one of each thread may exceed the limit. Waiting requests run
  * one at a time, which keeps the order of each connection. Thread-safe.
  */
 public final class FairWindow {
+    /** Shorter than the time for which the requests of a closed connection count against the memory limits. */
+    public static final long MAX_WAIT_MS = 10_000;
+
     private final long maxCost;
-    private final long maxWaitMs;
     private final LongSupplier uptimeMs;
     private final Executor executor;
     private final FairQueue queue = new FairQueue();
@@ -37,9 +39,8 @@ public final class FairWindow {
         long run(boolean timedOut);
     }
 
-    public FairWindow(long maxCost, long maxWaitMs, LongSupplier uptimeMs, Executor executor) {
+    public FairWindow(long maxCost, LongSupplier uptimeMs, Executor executor) {
         this.maxCost = maxCost;
-        this.maxWaitMs = maxWaitMs;
         this.uptimeMs = uptimeMs;
         this.executor = executor;
     }
@@ -62,7 +63,7 @@ public final class FairWindow {
     /** Queues a request. Timeouts are checked whenever a request is queued or released. */
     public void await(Origin origin, Request request) {
         synchronized (this) {
-            Waiter waiter = new Waiter(request, uptimeMs.getAsLong() + maxWaitMs);
+            Waiter waiter = new Waiter(request, uptimeMs.getAsLong() + MAX_WAIT_MS);
             waiters.put(queue.add(origin, waiter, true), waiter);
             hasBacklog = true;
         }

@@ -265,8 +265,9 @@ final class Inbox implements PartialFramePool.Holder {
      * wait in fair queues, and must not block the reading of the sends behind them.
      */
     private long enterWindow(Command request, long cost, long nowNanos) {
-        if ((context.dispatcher().isForWorker(request) && LeaderFields.isRedirectable(request))
-                || (LeaderFields.isRelayed(request) && SendMessageHeader.isBatch(request))) {
+        if (LeaderFields.isRedirectable(request)
+                && (context.dispatcher().isForWorker(request)
+                        || (LeaderFields.isRelayed(request) && SendMessageHeader.isBatch(request)))) {
             return PendingReply.NO_WINDOW;
         }
         window.onRequest(cost);

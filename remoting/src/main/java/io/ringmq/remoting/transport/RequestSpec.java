@@ -123,7 +123,7 @@ public record RequestSpec(
     }
 
     /** Estimates the size of a batch in the log, where each message has a copy of the batch's properties. */
-    private static long storedBytes(Command send) {
+    public static long storedBytes(Command send) {
         long addedBytes = STORED_OVERHEAD_BYTES
                 + (long) SendMessageHeader.properties(send).length();
         return send.body().remaining() + addedBytes * BatchBody.count(send.body());

@@ -14,13 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class FairWindowTest {
     private static final long MAX_COST = 10;
-    private static final long MAX_WAIT_MS = 100;
 
     private final Queue<Runnable> steps = new ArrayDeque<>();
     private final Queue<Runnable> releases = new ArrayDeque<>();
     private final List<String> ran = new ArrayList<>();
     private long nowMs;
-    private final FairWindow window = new FairWindow(MAX_COST, MAX_WAIT_MS, () -> nowMs, steps::add);
+    private final FairWindow window = new FairWindow(MAX_COST, () -> nowMs, steps::add);
 
     private void await(String address, String name, long cost) {
         window.await(Origin.of(null, address), timedOut -> {
@@ -59,10 +58,10 @@ class FairWindowTest {
     }
 
     @Test
-    void requestsTimeOutAlthoughNothingIsReleased() {
+    void aNewRequestTimesOutOldOnesAlthoughNothingIsReleased() {
         releases.add(window.acquire(MAX_COST));
         await("a:1", "early", 1);
-        nowMs += MAX_WAIT_MS;
+        nowMs += FairWindow.MAX_WAIT_MS;
         await("b:1", "late", 1);
         runSteps();
         assertEquals(List.of("early timed out"), ran);
@@ -84,7 +83,7 @@ class FairWindowTest {
         int[] sent = new int[9];
         for (int i = 0; i < 20_000; i++) {
             int connection = random.nextInt(sent.length);
-            nowMs += random.nextInt(8);
+            nowMs += random.nextInt(800);
             if (random.nextInt(3) == 0) {
                 await(connection / 3 + ":" + connection, connection + " " + sent[connection]++, random.nextInt(20));
             }

@@ -27,6 +27,11 @@ public interface Call extends CallMemory {
         return false;
     }
 
+    /** Returns whether the client expected a response, and has stopped waiting for it. */
+    default boolean isAbandoned() {
+        return !isOneway() && (remainingMs() <= 0 || !client().isOpen());
+    }
+
     /** Runs a task once the calls that arrived together with this one have begun, so that they share a log entry. */
     void afterPass(Runnable task);
 }

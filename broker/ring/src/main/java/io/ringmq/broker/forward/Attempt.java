@@ -3,6 +3,7 @@ package io.ringmq.broker.forward;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.call.RefusalCodec;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.cluster.QuotaRules;
@@ -46,8 +47,9 @@ final class Attempt implements Runnable {
     private final long holdMs;
     private final boolean send;
     private final boolean failsOver;
+    private Runnable onFinish = () -> {};
     private long deadlineMs;
-    private long quotaDeadlineMs = Long.MAX_VALUE;
+    private long onewayDeadlineMs = Long.MAX_VALUE;
     /** True if a leader may have executed the request. */
     private boolean outcomeUnknown;
     /** True if the leader was asked to hold the request for less time than the client requested. */
@@ -80,7 +82,9 @@ final class Attempt implements Runnable {
 
     /** Starts the attempt. A long poll first reserves memory for its wait and its response. */
     void start() {
-        if (spec.holdField() == null) {
+        if (send && forwarder.batches.appliesTo(call, request)) {
+            startInTurn();
+        } else if (spec.holdField() == null) {
             run();
         } else if (holdMs > 0 && !call.mayWait()) {
             onResponse.accept(request.reply(ResponseCode.SYSTEM_BUSY, WaitingRequests.FULL));
@@ -94,6 +98,20 @@ final class Attempt implements Runnable {
                 }
             });
         }
+    }
+
+    /** The wait for a turn does not shorten the time that the leader gets. */
+    private void startInTurn() {
+        long remainingMs = deadlineMs - forwarder.nowMs();
+        forwarder.batches.submit(
+                call,
+                request,
+                release -> {
+                    onFinish = release;
+                    deadlineMs = forwarder.nowMs() + Math.min(remainingMs, call.remainingMs());
+                    run();
+                },
+                () -> finish(RefusalCodec.toResponse(request, LeaderForwarder.BATCH_TIMED_OUT)));
     }
 
     /** Handles the response of this node's own handler. */
@@ -148,7 +166,7 @@ final class Attempt implements Runnable {
         if (response != null && holdShortened && response.code() == ResponseCode.POLLING_TIMEOUT) {
             outcomeUnknown = false;
             run();
-        } else if (response != null && waitsForQuota(response)) {
+        } else if (response != null && repeatsOneway(response)) {
             deadlineMs = forwarder.nowMs() + timeoutMs;
             retryLater();
         } else if (response != null) {
@@ -159,17 +177,19 @@ final class Attempt implements Runnable {
     }
 
     /**
-     * Returns whether a one-way request that a quota has refused is repeated, since nobody else would send it again. It
+     * Returns whether a one-way request that a quota or a busy leader has refused is repeated, since nobody else would send it again. It
      * keeps its place in its connection's window, which slows the sender. Without that bound, it is given up in the end.
      */
-    private boolean waitsForQuota(Command response) {
-        if (!request.isOneway() || !response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
+    private boolean repeatsOneway(Command response) {
+        boolean isTransient = response.fields().containsKey(LeaderFields.OVER_QUOTA)
+                || LeaderForwarder.BATCH_TIMED_OUT.text().equals(response.remark());
+        if (!request.isOneway() || !isTransient) {
             return false;
         }
-        if (call.client().isOpen() || quotaDeadlineMs == Long.MAX_VALUE) {
-            quotaDeadlineMs = forwarder.nowMs() + QuotaRules.MAX_ONEWAY_DELAY_MS;
+        if (call.client().isOpen() || onewayDeadlineMs == Long.MAX_VALUE) {
+            onewayDeadlineMs = forwarder.nowMs() + QuotaRules.MAX_ONEWAY_DELAY_MS;
         }
-        return forwarder.nowMs() < quotaDeadlineMs;
+        return forwarder.nowMs() < onewayDeadlineMs;
     }
 
     private void failed(@Nullable Throwable failure) {
@@ -214,6 +234,7 @@ final class Attempt implements Runnable {
     }
 
     private void finish(Command response) {
+        onFinish.run();
         if (!outcomeUnknown || isServed(response)) {
             onResponse.accept(response);
             return;

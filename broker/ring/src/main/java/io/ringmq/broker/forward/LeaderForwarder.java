@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * therefore becomes SYSTEM_ERROR. Thread-safe.
  */
 public final class LeaderForwarder {
+    /** The refusal of a batch that has waited too long, on a follower or on the leader. */
+    public static final Refusal BATCH_TIMED_OUT = new Refusal(
+            Refusal.Reason.BUSY,
+            "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this batch waited too long behind"
+                    + " others and was not stored; send again");
+
     static final long RETRY_MS = 20;
     /** The retry interval for long polls, thousands of which may be waiting for a leader. */
     static final long POLL_RETRY_MS = 100;
@@ -50,6 +56,7 @@ public final class LeaderForwarder {
     final RingLeader leader;
     final Peers peers;
     final Timer timer;
+    final ForwardedBatches batches;
     private final Clock clock;
     private final Supplier<@Nullable Refusal> notLeading;
 
@@ -58,14 +65,21 @@ public final class LeaderForwarder {
      *
      * @param clock measures timeouts
      * @param notLeading see {@link Proposals#notLeading}
+     * @param batchWindow the number of messages in one client's forwarded batches at which further batches wait
      */
     public LeaderForwarder(
-            RingLeader leader, Peers peers, Clock clock, Timer timer, Supplier<@Nullable Refusal> notLeading) {
+            RingLeader leader,
+            Peers peers,
+            Clock clock,
+            Timer timer,
+            Supplier<@Nullable Refusal> notLeading,
+            int batchWindow) {
         this.leader = leader;
         this.peers = peers;
         this.clock = clock;
         this.timer = timer;
         this.notLeading = notLeading;
+        batches = new ForwardedBatches(batchWindow, clock, timer);
     }
 
     /** Wraps the local handler of a code, so that its requests are forwarded as the code's row says. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *  table read     a smaller page      waits for its turn                  refused with OVER_QUOTA
  * </pre>
  *
- * <p>A send is never held before it is stored, so sends keep their order. Messages are never held after they are
+ * <p>A quota never holds a send before it is stored, so sends keep their order. Messages are never held after they are
  * popped, because their invisible time would run.
  */
 public final class Throttle {

@@ -142,8 +142,13 @@ final class RingFeatures {
         proposals = makeProposals(restored);
         leader = new AnnouncedLeader(group, view, identity);
         Peers toLeader = new InFlightLeaderCalls(leader, runtime.peers(), runtime.uptimeMs(), runtime.timer());
-        forwarder =
-                new LeaderForwarder(leader, toLeader, runtime.monotonicClock(), runtime.timer(), proposals::notLeading);
+        forwarder = new LeaderForwarder(
+                leader,
+                toLeader,
+                runtime.monotonicClock(),
+                runtime.timer(),
+                proposals::notLeading,
+                settings.send().batchWindow());
         membership = new GroupMembers(view, proposals.budgets(), runtime.monotonicClock(), runtime.timer());
         topics = makeTopics(admin == null ? null : admin.control());
         parts.rows()

@@ -3,6 +3,7 @@ package io.ringmq.broker.send;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.forward.LeaderForwarder;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.remoting.transport.Cost;
@@ -15,32 +16,27 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the messages of batches that are proposed and not yet applied, because the size of a batch says little about
- * the time that it takes. A single message waits only behind a batch of its own connection. Thread-safe.
+ * the time that it takes. A single message waits only behind a send of its own connection. Thread-safe.
  */
 final class BatchWindow {
     /** Shorter than the timeout of a forwarded send, so that its producer learns that nothing was stored. */
-    static final long MAX_WAIT_MS = 2_000;
+    static final long MAX_FORWARDED_WAIT_MS = 1_500;
 
     private static final int KEYS_PER_MESSAGE = 10;
-    private static final int SMALL_MESSAGE_BYTES = 32;
+    /** The charge for a refused batch, which may have been decoded to its end. */
+    private static final int REFUSED_COST = 1_000;
     /** The queue has its own share of the workers, so that the reads of one client cannot delay the batches of all. */
     private static final Origin WORKER_SHARE = new Origin("batches", "batches");
 
-    private static final Refusal TIMED_OUT = new Refusal(
-            Refusal.Reason.BUSY,
-            "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this batch waited " + MAX_WAIT_MS
-                    + " ms behind others and was not stored; send again");
-
     private final Proposals proposals;
+    private final LongSupplier uptimeMs;
     private final FairWindow window;
 
     BatchWindow(int maxMessages, Proposals proposals, RingRuntime runtime) {
         this.proposals = proposals;
+        uptimeMs = runtime.uptimeMs();
         window = new FairWindow(
-                maxMessages,
-                MAX_WAIT_MS,
-                runtime.uptimeMs(),
-                step -> runtime.workers().resume(WORKER_SHARE, Cost.BOUNDED, step));
+                maxMessages, uptimeMs, step -> runtime.workers().resume(WORKER_SHARE, Cost.BOUNDED, step));
     }
 
     boolean mustWait(Call call, SendRequest send) {
@@ -49,10 +45,13 @@ final class BatchWindow {
 
     /** Runs {@code store}, which returns the cost of the send, when its turn has come, or refuses the outcome. */
     void await(Call call, SendRequest send, Outcome<?> outcome, LongSupplier store) {
+        boolean isForwarded = !send.bornHost().equals(call.client().address());
+        long deadlineMs = isForwarded ? uptimeMs.getAsLong() + MAX_FORWARDED_WAIT_MS : Long.MAX_VALUE;
         window.await(originOf(call, send), timedOut -> {
             Refusal notLeading = proposals.notLeading();
-            if (notLeading != null || (timedOut && send.batch() != null)) {
-                outcome.refused(notLeading == null ? TIMED_OUT : notLeading);
+            boolean isLate = timedOut || call.isAbandoned() || uptimeMs.getAsLong() >= deadlineMs;
+            if (notLeading != null || (isLate && send.batch() != null)) {
+                outcome.refused(notLeading == null ? LeaderForwarder.BATCH_TIMED_OUT : notLeading);
                 return 0;
             }
             long cost = 0;
@@ -61,8 +60,7 @@ final class BatchWindow {
             } catch (RuntimeException e) {
                 outcome.failed(e);
             }
-            // A batch that is refused may have been decoded to its end.
-            return cost > 0 || send.batch() == null ? cost : send.sizeBytes() / SMALL_MESSAGE_BYTES;
+            return cost > 0 || send.batch() == null ? cost : REFUSED_COST;
         });
     }
 

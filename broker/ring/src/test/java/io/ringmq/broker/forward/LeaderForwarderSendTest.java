@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.call.RefusalCodec;
 import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.ManualTimer;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
@@ -16,6 +18,7 @@ import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.ConnectionFailedException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.FairWindow;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import java.util.ArrayList;
@@ -38,7 +41,7 @@ class LeaderForwarderSendTest {
     private final Reply reply = new Reply(new FakeConnection(5_000));
     private final AtLeader leader = new AtLeader("10.0.0.1:10911");
     private @Nullable Command directResponse;
-    private final RequestHandler forwarder = new LeaderForwarder(leader, this::pass, timer, timer, () -> null)
+    private final RequestHandler forwarder = new LeaderForwarder(leader, this::pass, timer, timer, () -> null, 1)
             .forward(RequestCode.SEND_MESSAGE_V2, this::serve);
 
     private static final class AtLeader implements RingLeader {
@@ -260,6 +263,60 @@ class LeaderForwarderSendTest {
                 "the disk is full",
                 reply.response(ResponseCode.SERVICE_NOT_AVAILABLE).remark());
         assertEquals(0, timer.pending());
+    }
+
+    private Reply submit(Command send) {
+        Reply own = new Reply(reply.connection());
+        forwarder.handle(send, own);
+        return own;
+    }
+
+    private void acknowledge(int index) {
+        respond(index, passed.get(index).request().reply(ResponseCode.SUCCESS, null));
+        timer.advance(1);
+    }
+
+    private List<String> forwardedNames() {
+        return passed.stream()
+                .map(each -> String.valueOf(each.request().fields().get("n")))
+                .toList();
+    }
+
+    private static Command batch(String name) {
+        return sendTo(name).withField("m", "true");
+    }
+
+    @Test
+    void aClientOverItsWindowOfBatchesWaitsInOrderAndDelaysNobodyElse() {
+        submit(batch("first"));
+        Reply second = submit(batch("second"));
+        submit(sendTo("single"));
+        submit(batch("other").withField(Credentials.ACCESS_KEY, "other"));
+        timer.advance(2 * TIMEOUT_MS);
+        assertEquals(List.of("first", "other"), forwardedNames());
+        acknowledge(0);
+        acknowledge(2);
+        second.response(ResponseCode.SUCCESS);
+        assertEquals(List.of("first", "other", "second", "single"), forwardedNames());
+    }
+
+    @Test
+    void aBatchThatWaitsTooLongIsNotForwarded() {
+        submit(batch("first"));
+        Reply late = submit(batch("late"));
+        timer.advance(FairWindow.MAX_WAIT_MS);
+        acknowledge(0);
+        late.response(ResponseCode.SYSTEM_BUSY);
+        submit(batch("next"));
+        assertEquals(List.of("first", "next"), forwardedNames());
+    }
+
+    @Test
+    void repeatsAOneWayBatchThatHasTimedOutOnTheLeader() {
+        submit(batch("unheard").oneway());
+        respond(0, RefusalCodec.toResponse(passed.get(0).request(), LeaderForwarder.BATCH_TIMED_OUT));
+        timer.advance(LeaderForwarder.RETRY_MS);
+        assertEquals(List.of("unheard", "unheard"), forwardedNames());
     }
 
     private void respond(int index, Command command) {

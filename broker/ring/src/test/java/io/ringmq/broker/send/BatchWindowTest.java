@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** All sends arrive on the connection of one follower. */
+/** All sends arrive on one connection. Those of host 0 are its own, and the others are forwarded. */
 class BatchWindowTest {
     private static final Command COSTLY = SendCostTest.batchOf(250, "", SendCostTest.keys(400));
     private static final Command CHEAP = SendCostTest.batchOf(2, "", "");
@@ -34,7 +34,7 @@ class BatchWindowTest {
         Reply reply = new Reply(ring.connection);
         Objects.requireNonNull(ring.ring().handlers().find(request.code()))
                 .handler()
-                .handle(LeaderFields.relayedSend(request, "127.0.0." + host + ":1"), reply);
+                .handle(host == 0 ? request : LeaderFields.relayedSend(request, "127.0.0." + host + ":1"), reply);
         return reply;
     }
 
@@ -59,14 +59,24 @@ class BatchWindowTest {
     }
 
     @Test
-    void aBatchThatWaitsTooLongIsNotStored() {
+    void aForwardedBatchIsRefusedBeforeItsFollowerTimesOut() {
         whileFull(() -> {
-            replies.addAll(List.of(send(1, CHEAP), send(1, SINGLE)));
-            ring.timer.advance(BatchWindow.MAX_WAIT_MS);
+            replies.addAll(List.of(send(1, CHEAP), send(1, SINGLE), send(0, CHEAP)));
+            ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
         });
         replies.get(0).response(ResponseCode.SYSTEM_BUSY);
         replies.get(1).response(ResponseCode.SUCCESS);
-        assertEquals(501, ring.view().maxOffset("t", 0));
+        replies.get(2).response(ResponseCode.SUCCESS);
+        assertEquals(503, ring.view().maxOffset("t", 0));
+    }
+
+    @Test
+    void onlyOneWayBatchesAreStoredAfterTheirClientHasLeft() {
+        whileFull(() -> {
+            replies.addAll(List.of(send(0, COSTLY), send(0, CHEAP.oneway())));
+            ring.connection.close();
+        });
+        assertEquals(502, ring.view().maxOffset("t", 0));
     }
 
     @Test
