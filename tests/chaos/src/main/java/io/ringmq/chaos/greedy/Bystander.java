@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,7 @@ final class Bystander implements AutoCloseable {
     private final @Nullable Credentials user;
     private final ClusterView view;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, NAME));
+    private final AtomicLong longestWaitMs = new AtomicLong();
     private String last = "";
 
     /**
@@ -87,7 +89,13 @@ final class Bystander implements AutoCloseable {
                 .join();
     }
 
+    /** Returns the longest wait in the last round of checks. */
+    long longestWaitMs() {
+        return longestWaitMs.get();
+    }
+
     private Optional<String> firstFailure(List<String> nodes, Duration timeout) {
+        longestWaitMs.set(0);
         long before = acknowledged.getAsLong();
         Map<String, BooleanSupplier> checks = new LinkedHashMap<>();
         Command route = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Map.of("topic", NAME));
@@ -105,7 +113,10 @@ final class Bystander implements AutoCloseable {
         checks.put("a send of the load", () -> acknowledged.getAsLong() > before);
         for (Map.Entry<String, BooleanSupplier> check : checks.entrySet()) {
             last = "";
-            if (!cluster.await().holds(timeout, check.getValue())) {
+            long beganMs = cluster.await().clock().millis();
+            boolean served = cluster.await().holds(timeout, check.getValue());
+            longestWaitMs.accumulateAndGet(cluster.await().clock().millis() - beganMs, Math::max);
+            if (!served) {
                 return Optional.of("a bystander waited " + timeout.toSeconds() + " s for " + check.getKey() + last);
             }
         }

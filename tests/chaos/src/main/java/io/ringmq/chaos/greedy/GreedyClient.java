@@ -45,6 +45,11 @@ public final class GreedyClient {
     private static final int LINE_CHARS = 200;
     private static final Pattern FATAL_LINES = Pattern.compile("OutOfMemory|ERROR|Terminating|Cannot reserve");
 
+    static {
+        // Otherwise protobuf logs a warning for each class of RocketMQ's generated code.
+        System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "");
+    }
+
     private final LocalCluster cluster;
     private final Intensity intensity;
     private final Consumer<String> notes;
@@ -267,7 +272,10 @@ public final class GreedyClient {
             }
             during(List.of(burst), tools.bystander.check(nodes)).ifPresent(problem -> found(what, problem));
             burst.failure().ifPresent(failure -> found(what, failure));
-            return how + (burst.responseCounts().isEmpty() ? "" : " " + burst.responseCounts());
+            long waitSeconds = tools.bystander.longestWaitMs() / 1_000;
+            return how
+                    + (burst.responseCounts().isEmpty() ? "" : " " + burst.responseCounts())
+                    + (waitSeconds == 0 ? "" : " (the bystander waited " + waitSeconds + " s)");
         } finally {
             requireAllRunning(what);
         }

@@ -110,7 +110,7 @@ final class SendGenerators {
                                 USE,
                                 // Small enough to share a follower's connection with single messages.
                                 d -> batch(d, RingFixture.SINK, keys(400), 20, 1, i -> ""))
-                        .withPriorityPatterns(LoadPattern.CROWD),
+                        .withPriorityPatterns(LoadPattern.CROWD, LoadPattern.SWARM),
                 RemotingGenerator.of(
                         "batch-keys-of-every-message",
                         code,
