@@ -1,5 +1,6 @@
 package io.ringmq.broker.forward;
 
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.CallMemory;
 import io.ringmq.broker.call.ClientWorkers;
@@ -111,7 +112,7 @@ final class Attempt implements Runnable {
                     deadlineMs = forwarder.nowMs() + Math.min(remainingMs, call.remainingMs());
                     run();
                 },
-                () -> finish(RefusalCodec.toResponse(request, LeaderForwarder.BATCH_TIMED_OUT)));
+                () -> finish(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT)));
     }
 
     /** Handles the response of this node's own handler. */
@@ -182,7 +183,7 @@ final class Attempt implements Runnable {
      */
     private boolean repeatsOneway(Command response) {
         boolean isTransient = response.fields().containsKey(LeaderFields.OVER_QUOTA)
-                || LeaderForwarder.BATCH_TIMED_OUT.text().equals(response.remark());
+                || BatchWindow.TIMED_OUT.text().equals(response.remark());
         if (!request.isOneway() || !isTransient) {
             return false;
         }

@@ -37,12 +37,6 @@ import org.jspecify.annotations.Nullable;
  * therefore becomes SYSTEM_ERROR. Thread-safe.
  */
 public final class LeaderForwarder {
-    /** The refusal of a batch that has waited too long, on a follower or on the leader. */
-    public static final Refusal BATCH_TIMED_OUT = new Refusal(
-            Refusal.Reason.BUSY,
-            "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this batch waited too long behind"
-                    + " others and was not stored; send again");
-
     static final long RETRY_MS = 20;
     /** The retry interval for long polls, thousands of which may be waiting for a leader. */
     static final long POLL_RETRY_MS = 100;

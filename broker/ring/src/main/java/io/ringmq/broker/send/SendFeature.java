@@ -1,6 +1,7 @@
 package io.ringmq.broker.send;
 
 import io.ringmq.broker.archive.IndexBudget;
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Operation;
@@ -79,13 +80,12 @@ public final class SendFeature implements Feature {
                 identity.clusterName(), this.limits, runtime.uniqueIds(), runtime.clock(), rights, proposals.budgets());
         keys = new PendingKeys(proposals.budgets());
         sends = new SendOperation(
-                proposals,
+                ring,
                 new SendRouting(topics, locks, archive, runtime.random()),
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
-                ring.throttle(),
-                new BatchWindow(limits.batchWindow(), proposals, runtime));
+                new BatchWindow(limits.batchWindow(), proposals::notLeading, runtime.uptimeMs(), runtime.workers()));
         sendBacks = new SendBackOperation(ring, later);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());

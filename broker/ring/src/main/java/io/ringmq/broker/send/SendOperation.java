@@ -1,5 +1,6 @@
 package io.ringmq.broker.send;
 
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
@@ -9,6 +10,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.quota.Throttle;
+import io.ringmq.broker.service.RingServices;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
@@ -27,26 +29,26 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
     private final BatchWindow batches;
 
     SendOperation(
-            Proposals proposals,
+            RingServices ring,
             SendRouting routing,
             IncomingMessageFactory incoming,
             SendRecords records,
             SendResultFactory results,
-            Throttle throttle,
             BatchWindow batches) {
-        this.proposals = proposals;
+        this.proposals = ring.proposals();
         this.routing = routing;
         this.incoming = incoming;
         this.records = records;
         this.results = results;
-        this.throttle = throttle;
+        this.throttle = ring.throttle();
         this.batches = batches;
     }
 
     @Override
     public void run(Call call, SendRequest send, Outcome<SendResult> outcome) {
-        if (batches.mustWait(call, send)) {
-            batches.await(call, send, outcome, () -> store(call, send, outcome));
+        boolean isBatch = send.batch() != null;
+        if (batches.mustWait(call, send.bornHost(), isBatch)) {
+            batches.await(call, send.bornHost(), isBatch, outcome, () -> store(call, send, outcome));
         } else {
             store(call, send, outcome);
         }
@@ -72,7 +74,9 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         }
         var applied = admitted.from(results.resultMapper(send, destination, messages, first));
         if (send.batch() != null) {
-            return batches.propose(messages, applied, counted -> proposals.produce(call, proposed, counted));
+            long keys = messages.stream().mapToLong(IncomingMessage::keys).sum();
+            return batches.propose(
+                    messages.size(), keys, applied, counted -> proposals.produce(call, proposed, counted));
         }
         proposals.produce(call, proposed, applied);
         return 0;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.call.RefusalCodec;
 import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.twin.FakeConnection;
@@ -314,7 +315,7 @@ class LeaderForwarderSendTest {
     @Test
     void repeatsAOneWayBatchThatHasTimedOutOnTheLeader() {
         submit(batch("unheard").oneway());
-        respond(0, RefusalCodec.toResponse(passed.get(0).request(), LeaderForwarder.BATCH_TIMED_OUT));
+        respond(0, RefusalCodec.toResponse(passed.get(0).request(), BatchWindow.TIMED_OUT));
         timer.advance(LeaderForwarder.RETRY_MS);
         assertEquals(List.of("unheard", "unheard"), forwardedNames());
     }

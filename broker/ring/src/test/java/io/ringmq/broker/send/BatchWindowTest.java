@@ -2,6 +2,7 @@ package io.ringmq.broker.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.header.LeaderFields;

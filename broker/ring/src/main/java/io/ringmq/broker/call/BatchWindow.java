@@ -1,0 +1,88 @@
+package io.ringmq.broker.call;
+
+import io.ringmq.remoting.transport.Cost;
+import io.ringmq.remoting.transport.FairWindow;
+import io.ringmq.remoting.transport.Origin;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the messages of batches that are proposed and not yet applied, because the size of a batch says little about
+ * the time that it takes. A single message waits only behind a send of its own connection. Thread-safe.
+ */
+public final class BatchWindow {
+    /** The refusal of a batch that has waited too long, on a follower or on the leader. */
+    public static final Refusal TIMED_OUT = new Refusal(
+            Refusal.Reason.BUSY,
+            "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this batch waited too long behind"
+                    + " others and was not stored; send again");
+
+    /** Shorter than the timeout of a forwarded send, so that its producer learns that nothing was stored. */
+    public static final long MAX_FORWARDED_WAIT_MS = 1_500;
+
+    private static final int KEYS_PER_MESSAGE = 10;
+    /** The charge for a refused batch, which may have been decoded to its end. */
+    private static final int REFUSED_COST = 1_000;
+    /** The queue has its own share of the workers, so that the reads of one client cannot delay the batches of all. */
+    private static final Origin WORKER_SHARE = new Origin("batches", "batches");
+
+    private final Supplier<@Nullable Refusal> notLeading;
+    private final LongSupplier uptimeMs;
+    private final FairWindow window;
+
+    public BatchWindow(
+            int maxMessages, Supplier<@Nullable Refusal> notLeading, LongSupplier uptimeMs, ClientWorkers workers) {
+        this.notLeading = notLeading;
+        this.uptimeMs = uptimeMs;
+        window = new FairWindow(maxMessages, uptimeMs, step -> workers.resume(WORKER_SHARE, Cost.BOUNDED, step));
+    }
+
+    /**
+     * Returns whether a send must {@linkplain #await wait}.
+     *
+     * @param producer the producer's address, even if a follower has forwarded the send
+     */
+    public boolean mustWait(Call call, InetSocketAddress producer, boolean isBatch) {
+        return isBatch ? !window.isOpen() : window.hasBacklog() && window.hasBacklog(originOf(call, producer));
+    }
+
+    /** Runs {@code store}, which returns the cost of the send, when its turn has come, or refuses the outcome. */
+    public void await(Call call, InetSocketAddress producer, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
+        boolean isForwarded = !producer.equals(call.client().address());
+        long deadlineMs = isForwarded ? uptimeMs.getAsLong() + MAX_FORWARDED_WAIT_MS : Long.MAX_VALUE;
+        window.await(originOf(call, producer), timedOut -> {
+            Refusal notLeader = notLeading.get();
+            boolean isLate = timedOut || call.isAbandoned() || uptimeMs.getAsLong() >= deadlineMs;
+            if (notLeader != null || (isLate && isBatch)) {
+                outcome.refused(notLeader == null ? TIMED_OUT : notLeader);
+                return 0;
+            }
+            long cost = 0;
+            try {
+                cost = store.getAsLong();
+            } catch (RuntimeException e) {
+                outcome.failed(e);
+            }
+            return cost > 0 || !isBatch ? cost : REFUSED_COST;
+        });
+    }
+
+    /** Counts a batch until its proposal has an outcome, and returns its cost. */
+    public <T> long propose(int messages, long keys, Outcome<T> outcome, Consumer<Outcome<T>> proposal) {
+        long cost = messages + keys / KEYS_PER_MESSAGE;
+        Outcome<T> releasing = outcome.always(window.acquire(cost));
+        try {
+            proposal.accept(releasing);
+        } catch (RuntimeException e) {
+            releasing.failed(e);
+        }
+        return cost;
+    }
+
+    private static Origin originOf(Call call, InetSocketAddress producer) {
+        return Origin.of(call.caller().user(), producer.getHostString() + ":" + producer.getPort());
+    }
+}
