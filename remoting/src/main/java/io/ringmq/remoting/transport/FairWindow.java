@@ -1,8 +1,10 @@
 package io.ringmq.remoting.transport;
 
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -16,14 +18,23 @@ public final class FairWindow {
     /** Shorter than the time for which the requests of a closed connection count against the memory limits. */
     public static final long MAX_WAIT_MS = 10_000;
 
+    /** The interval at which timeouts are checked while requests wait. */
+    public static final long CHECK_INTERVAL_MS = 100;
+
     private final long maxCost;
     private final LongSupplier uptimeMs;
     private final Executor executor;
+    private final Executor delayed;
     private final FairQueue queue = new FairQueue();
-    /** The queued requests, the oldest first. The limit on the bytes of requests in flight covers them. */
-    private final Map<FairQueue.Task, Waiter> waiters = new LinkedHashMap<>();
+    /** The queued requests. The limit on the bytes of requests in flight covers them. */
+    private final Map<FairQueue.Task, Waiter> waiters = new HashMap<>();
+
+    private final TreeMap<Waiter, FairQueue.Task> byDeadline = new TreeMap<>(
+            Comparator.<Waiter>comparingLong(waiter -> waiter.deadlineMs).thenComparingLong(waiter -> waiter.arrival));
 
     private long inFlightCost;
+    private long arrivals;
+    private boolean isCheckScheduled;
     private boolean isDraining;
     /** Whether a request is queued, or has just left the queue and is running. */
     private volatile boolean hasBacklog;
@@ -39,10 +50,17 @@ public final class FairWindow {
         long run(boolean timedOut);
     }
 
-    public FairWindow(long maxCost, LongSupplier uptimeMs, Executor executor) {
+    /**
+     * Creates an empty window.
+     *
+     * @param executor runs the requests that have waited
+     * @param delayed runs a task after {@link #CHECK_INTERVAL_MS}
+     */
+    public FairWindow(long maxCost, LongSupplier uptimeMs, Executor executor, Executor delayed) {
         this.maxCost = maxCost;
         this.uptimeMs = uptimeMs;
         this.executor = executor;
+        this.delayed = delayed;
     }
 
     /** Returns whether a new request may run without waiting. */
@@ -60,12 +78,30 @@ public final class FairWindow {
         return queue.isActive(origin);
     }
 
-    /** Queues a request. Timeouts are checked whenever a request is queued or released. */
-    public void await(Origin origin, Request request) {
+    /** Queues a request for at most the given time, which must not exceed {@link #MAX_WAIT_MS}. */
+    public void await(Origin origin, long maxWaitMs, Request request) {
         synchronized (this) {
-            Waiter waiter = new Waiter(request, uptimeMs.getAsLong() + MAX_WAIT_MS);
-            waiters.put(queue.add(origin, waiter, true), waiter);
+            Waiter waiter = new Waiter(request, uptimeMs.getAsLong() + maxWaitMs, arrivals++);
+            FairQueue.Task task = queue.add(origin, waiter, true);
+            waiters.put(task, waiter);
+            byDeadline.put(waiter, task);
             hasBacklog = true;
+            scheduleCheck();
+        }
+        drain();
+    }
+
+    private synchronized void scheduleCheck() {
+        if (!isCheckScheduled && !waiters.isEmpty()) {
+            isCheckScheduled = true;
+            delayed.execute(this::checkTimeouts);
+        }
+    }
+
+    private void checkTimeouts() {
+        synchronized (this) {
+            isCheckScheduled = false;
+            scheduleCheck();
         }
         drain();
     }
@@ -89,11 +125,10 @@ public final class FairWindow {
             if (isDraining || waiters.isEmpty()) {
                 return;
             }
-            Map.Entry<FairQueue.Task, Waiter> oldest =
-                    waiters.entrySet().iterator().next();
-            if (oldest.getValue().deadlineMs <= uptimeMs.getAsLong()) {
-                oldest.getValue().timedOut = true;
-                task = oldest.getKey();
+            Map.Entry<Waiter, FairQueue.Task> first = byDeadline.firstEntry();
+            if (first.getKey().deadlineMs <= uptimeMs.getAsLong()) {
+                first.getKey().timedOut = true;
+                task = first.getValue();
                 queue.remove(task);
             } else if (inFlightCost < maxCost) {
                 task = Objects.requireNonNull(queue.poll());
@@ -101,6 +136,7 @@ public final class FairWindow {
                 return;
             }
             waiter = Objects.requireNonNull(waiters.remove(task));
+            byDeadline.remove(waiter);
             isDraining = true;
         }
         executor.execute(() -> {
@@ -122,12 +158,14 @@ public final class FairWindow {
     private static final class Waiter implements Runnable {
         final Request request;
         final long deadlineMs;
+        final long arrival;
         boolean timedOut;
         long cost;
 
-        Waiter(Request request, long deadlineMs) {
+        Waiter(Request request, long deadlineMs, long arrival) {
             this.request = request;
             this.deadlineMs = deadlineMs;
+            this.arrival = arrival;
         }
 
         @Override

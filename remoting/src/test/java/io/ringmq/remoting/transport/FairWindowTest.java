@@ -17,12 +17,13 @@ class FairWindowTest {
 
     private final Queue<Runnable> steps = new ArrayDeque<>();
     private final Queue<Runnable> releases = new ArrayDeque<>();
+    private final Queue<Runnable> checks = new ArrayDeque<>();
     private final List<String> ran = new ArrayList<>();
     private long nowMs;
-    private final FairWindow window = new FairWindow(MAX_COST, () -> nowMs, steps::add);
+    private final FairWindow window = new FairWindow(MAX_COST, () -> nowMs, steps::add, checks::add);
 
     private void await(String address, String name, long cost) {
-        window.await(Origin.of(null, address), timedOut -> {
+        window.await(Origin.of(null, address), FairWindow.MAX_WAIT_MS, timedOut -> {
             ran.add(timedOut ? name + " timed out" : name);
             if (timedOut) {
                 return 0;
@@ -58,11 +59,11 @@ class FairWindowTest {
     }
 
     @Test
-    void aNewRequestTimesOutOldOnesAlthoughNothingIsReleased() {
+    void aRequestTimesOutAlthoughNothingIsReleased() {
         releases.add(window.acquire(MAX_COST));
         await("a:1", "early", 1);
         nowMs += FairWindow.MAX_WAIT_MS;
-        await("b:1", "late", 1);
+        checks.remove().run();
         runSteps();
         assertEquals(List.of("early timed out"), ran);
         assertFalse(window.hasBacklog(Origin.of(null, "a:1")));

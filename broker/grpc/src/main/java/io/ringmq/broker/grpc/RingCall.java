@@ -202,6 +202,11 @@ final class RingCall implements Call {
     }
 
     @Override
+    public boolean isAbandoned() {
+        return remainingMs() <= MIN_ATTEMPT_MS || !canRespond();
+    }
+
+    @Override
     public boolean mayBeForwarded() {
         return true;
     }

@@ -1,5 +1,6 @@
 package io.ringmq.broker.call;
 
+import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.FairWindow;
 import io.ringmq.remoting.transport.Origin;
@@ -30,14 +31,20 @@ public final class BatchWindow {
     private static final Origin WORKER_SHARE = new Origin("batches", "batches");
 
     private final Supplier<@Nullable Refusal> notLeading;
-    private final LongSupplier uptimeMs;
     private final FairWindow window;
 
     public BatchWindow(
-            int maxMessages, Supplier<@Nullable Refusal> notLeading, LongSupplier uptimeMs, ClientWorkers workers) {
+            int maxMessages,
+            Supplier<@Nullable Refusal> notLeading,
+            LongSupplier uptimeMs,
+            ClientWorkers workers,
+            Timer timer) {
         this.notLeading = notLeading;
-        this.uptimeMs = uptimeMs;
-        window = new FairWindow(maxMessages, uptimeMs, step -> workers.resume(WORKER_SHARE, Cost.BOUNDED, step));
+        window = new FairWindow(
+                maxMessages,
+                uptimeMs,
+                step -> workers.resume(WORKER_SHARE, Cost.BOUNDED, step),
+                timer.delayedBy(FairWindow.CHECK_INTERVAL_MS));
     }
 
     /**
@@ -52,10 +59,10 @@ public final class BatchWindow {
     /** Runs {@code store}, which returns the cost of the send, when its turn has come, or refuses the outcome. */
     public void await(Call call, InetSocketAddress producer, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
         boolean isForwarded = !producer.equals(call.client().address());
-        long deadlineMs = isForwarded ? uptimeMs.getAsLong() + MAX_FORWARDED_WAIT_MS : Long.MAX_VALUE;
-        window.await(originOf(call, producer), timedOut -> {
+        long maxWaitMs = isForwarded ? MAX_FORWARDED_WAIT_MS : FairWindow.MAX_WAIT_MS;
+        window.await(originOf(call, producer), maxWaitMs, timedOut -> {
             Refusal notLeader = notLeading.get();
-            boolean isLate = timedOut || call.isAbandoned() || uptimeMs.getAsLong() >= deadlineMs;
+            boolean isLate = timedOut || call.isAbandoned();
             if (notLeader != null || (isLate && isBatch)) {
                 outcome.refused(notLeader == null ? TIMED_OUT : notLeader);
                 return 0;

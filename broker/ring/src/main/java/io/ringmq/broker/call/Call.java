@@ -29,7 +29,7 @@ public interface Call extends CallMemory {
 
     /** Returns whether the client expected a response, and has stopped waiting for it. */
     default boolean isAbandoned() {
-        return !isOneway() && (remainingMs() <= 0 || !client().isOpen());
+        return !isOneway() && !client().isOpen();
     }
 
     /** Runs a task once the calls that arrived together with this one have begun, so that they share a log entry. */

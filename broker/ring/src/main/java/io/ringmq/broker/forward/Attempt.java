@@ -48,7 +48,7 @@ final class Attempt implements Runnable {
     private final long holdMs;
     private final boolean send;
     private final boolean failsOver;
-    private Runnable onFinish = () -> {};
+    private Runnable releaseWindow = () -> {};
     private long deadlineMs;
     private long onewayDeadlineMs = Long.MAX_VALUE;
     /** True if a leader may have executed the request. */
@@ -108,11 +108,29 @@ final class Attempt implements Runnable {
                 call,
                 request,
                 release -> {
-                    onFinish = release;
+                    releaseWindow = release;
                     deadlineMs = forwarder.nowMs() + Math.min(remainingMs, call.remainingMs());
-                    run();
+                    try {
+                        run();
+                    } catch (RuntimeException e) {
+                        outcomeUnknown = true;
+                        refuse(ResponseCode.SYSTEM_ERROR, "cannot forward this send: " + e);
+                    }
                 },
-                () -> finish(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT)));
+                this::refuseWaiting);
+    }
+
+    private void refuseWaiting() {
+        if (forwarder.leader.address() == null) {
+            refuse(ResponseCode.SERVICE_NOT_AVAILABLE, "has no leader");
+        } else {
+            finish(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT));
+        }
+    }
+
+    private void leaveWindow() {
+        releaseWindow.run();
+        releaseWindow = () -> {};
     }
 
     /** Handles the response of this node's own handler. */
@@ -168,6 +186,10 @@ final class Attempt implements Runnable {
             outcomeUnknown = false;
             run();
         } else if (response != null && repeatsOneway(response)) {
+            if (response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
+                // A quota can take minutes, and must not hold up the client's other topics.
+                leaveWindow();
+            }
             deadlineMs = forwarder.nowMs() + timeoutMs;
             retryLater();
         } else if (response != null) {
@@ -235,7 +257,7 @@ final class Attempt implements Runnable {
     }
 
     private void finish(Command response) {
-        onFinish.run();
+        leaveWindow();
         if (!outcomeUnknown || isServed(response)) {
             onResponse.accept(response);
             return;

@@ -51,7 +51,7 @@ final class ForwardedBatches {
     /**
      * Forwards a send when its turn has come, or refuses it.
      *
-     * @param forward receives the action to run once, when the send has its response
+     * @param forward receives the action that ends the counting of the send, and must run it once
      */
     void submit(Call call, Command send, Consumer<Runnable> forward, Runnable refuse) {
         Origin origin = ClientWorkers.originOf(call);
@@ -69,7 +69,10 @@ final class ForwardedBatches {
             start.run();
             return;
         }
-        window.await(origin, timedOut -> {
+        long maxWaitMs = send.isOneway()
+                ? FairWindow.MAX_WAIT_MS
+                : RequestSpec.of(send.code()).timeoutMs();
+        window.await(origin, maxWaitMs, timedOut -> {
             if (isBatch && (timedOut || call.isAbandoned())) {
                 leave(origin);
                 refuse.run();
@@ -90,9 +93,8 @@ final class ForwardedBatches {
     }
 
     private FairWindow newWindow() {
-        return new FairWindow(maxMessages, clock::millis, step -> {
-            Timer.Timeout unused = timer.after(0, step);
-        });
+        return new FairWindow(
+                maxMessages, clock::millis, timer.delayedBy(0), timer.delayedBy(FairWindow.CHECK_INTERVAL_MS));
     }
 
     private void leave(Origin origin) {

@@ -85,7 +85,12 @@ public final class SendFeature implements Feature {
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
-                new BatchWindow(limits.batchWindow(), proposals::notLeading, runtime.uptimeMs(), runtime.workers()));
+                new BatchWindow(
+                        limits.batchWindow(),
+                        proposals::notLeading,
+                        runtime.uptimeMs(),
+                        runtime.workers(),
+                        runtime.timer()));
         sendBacks = new SendBackOperation(ring, later);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());

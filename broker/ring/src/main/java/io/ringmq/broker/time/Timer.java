@@ -24,6 +24,13 @@ public interface Timer {
         return new PeriodicTask(this, description, pauseMs, executor, task).scheduleNext();
     }
 
+    /** Returns an executor that runs each task on the timer's thread, after a delay. */
+    default Executor delayedBy(long delayMs) {
+        return task -> {
+            Timeout unused = after(delayMs, task);
+        };
+    }
+
     /** A handle to a scheduled task. */
     @FunctionalInterface
     interface Timeout {

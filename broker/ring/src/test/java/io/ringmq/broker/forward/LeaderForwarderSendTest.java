@@ -293,7 +293,7 @@ class LeaderForwarderSendTest {
         Reply second = submit(batch("second"));
         submit(sendTo("single"));
         submit(batch("other").withField(Credentials.ACCESS_KEY, "other"));
-        timer.advance(2 * TIMEOUT_MS);
+        timer.advance(TIMEOUT_MS / 2);
         assertEquals(List.of("first", "other"), forwardedNames());
         acknowledge(0);
         acknowledge(2);
@@ -305,11 +305,32 @@ class LeaderForwarderSendTest {
     void aBatchThatWaitsTooLongIsNotForwarded() {
         submit(batch("first"));
         Reply late = submit(batch("late"));
-        timer.advance(FairWindow.MAX_WAIT_MS);
-        acknowledge(0);
+        timer.advance(TIMEOUT_MS + FairWindow.CHECK_INTERVAL_MS);
         late.response(ResponseCode.SYSTEM_BUSY);
+        acknowledge(0);
         submit(batch("next"));
         assertEquals(List.of("first", "next"), forwardedNames());
+    }
+
+    @Test
+    void waitingBatchesReportThatThereIsNoLeader() {
+        leader.address = null;
+        List<Reply> replies = List.of(submit(batch("a")), submit(batch("b")), submit(batch("c")));
+        timer.advance(TIMEOUT_MS + FairWindow.CHECK_INTERVAL_MS);
+        replies.forEach(each -> each.response(ResponseCode.SERVICE_NOT_AVAILABLE));
+    }
+
+    @Test
+    void aOneWayBatchThatWaitsForAQuotaLeavesTheWindow() {
+        submit(batch("throttled").oneway());
+        respond(
+                0,
+                passed.get(0)
+                        .request()
+                        .reply(ResponseCode.SERVICE_NOT_AVAILABLE, "")
+                        .withField(LeaderFields.OVER_QUOTA, "true"));
+        submit(batch("free"));
+        assertEquals(List.of("throttled", "free"), forwardedNames());
     }
 
     @Test
