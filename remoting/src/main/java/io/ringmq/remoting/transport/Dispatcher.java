@@ -5,6 +5,7 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestSpec.Trait;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /** Dispatches requests to their handlers, on the calling event loop or on the {@link Workers}. */
 final class Dispatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+    /** The longest time for which a pull or pop waits for a worker, as on stock brokers. */
+    private static final long MAX_READ_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final HandlerTable handlers;
     private Workers workers;
@@ -105,9 +108,10 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private void schedule(RequestHandler handler, Cost cost, Command request, PendingReply reply) {
+        long queuedNanos = reply.connection().nowNanos();
         Runnable work = cost == Cost.SURVEY
                 ? () -> handleIfResponseAwaited(handler, request, reply)
-                : () -> handle(handler, request, reply);
+                : () -> handleUnlessStale(handler, request, reply, queuedNanos);
         if (!workers.offer(Origin.of(request, reply.connection()), cost, work)) {
             refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
         }
@@ -116,6 +120,17 @@ final class Dispatcher implements AutoCloseable {
     /** Schedules an admitted request as a survey. May be called from any thread. */
     void survey(RequestHandler handler, PendingReply reply) {
         schedule(handler, Cost.SURVEY, reply.admitted(), reply);
+    }
+
+    /** Skips a read that nobody waits for. If a follower has forwarded the read, only its age shows that. */
+    private void handleUnlessStale(RequestHandler handler, Command request, PendingReply reply, long queuedNanos) {
+        ChannelConnection connection = reply.connection();
+        if (RequestSpec.isLongPoll(request.code())
+                && (!connection.isOpen() || connection.nowNanos() - queuedNanos > MAX_READ_WAIT_NANOS)) {
+            refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
+        } else {
+            handle(handler, request, reply);
+        }
     }
 
     private void handleIfResponseAwaited(RequestHandler handler, Command request, PendingReply reply) {

@@ -36,10 +36,11 @@ public final class Workers implements WorkQueue, AutoCloseable {
     /** Creates workers on a pool with one more thread than {@code threads}, and takes over the pool. */
     public Workers(ExecutorService pool, int threads, int capacity, LongSupplier bytesRead, LongSupplier nowNanos) {
         this.pool = pool;
-        bounded = new FairScheduler(pool, threads, capacity, bytesRead);
-        // Many surveys scan the heap and read nothing from disk, so each nanosecond is charged as a byte.
-        surveys = new FairScheduler(
-                pool, 1, Math.min(WAITING_SURVEYS, capacity), () -> bytesRead.getAsLong() + nowNanos.getAsLong());
+        // Many tasks scan the heap or evaluate filters and read little from disk, so each nanosecond is charged as a
+        // byte.
+        LongSupplier usage = () -> bytesRead.getAsLong() + nowNanos.getAsLong();
+        bounded = new FairScheduler(pool, threads, capacity, usage);
+        surveys = new FairScheduler(pool, 1, Math.min(WAITING_SURVEYS, capacity), usage);
     }
 
     private static ExecutorService newPool(String name, int threads, int capacity) {

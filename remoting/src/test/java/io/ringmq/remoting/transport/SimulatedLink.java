@@ -36,7 +36,7 @@ final class SimulatedLink implements AutoCloseable {
     SimulatedLink(int kilobitsPerSecond, HandlerTable handlers, @Nullable ConnectionQuotas quotas) {
         bytesPerStep = kilobitsPerSecond * STEP_MS / Byte.SIZE;
         ThrottledLog log = loops.throttledLog(LoggerFactory.getLogger(SimulatedLink.class));
-        dispatcher = new Dispatcher(handlers, new Workers("unused", 1, 1), null, log);
+        dispatcher = new Dispatcher(handlers, new Workers("test", 1, 1), null, log);
         ServerOptions options = ServerOptions.defaults("127.0.0.1", 0);
         ConnectionContext serverContext = new ConnectionContext(
                 ConnectionLimits.of(options),
@@ -83,6 +83,10 @@ final class SimulatedLink implements AutoCloseable {
         far.unfreezeTime();
         far.pipeline().fireChannelRead(bytes);
         return far.config().isAutoRead();
+    }
+
+    Workers workers() {
+        return dispatcher.workers();
     }
 
     long nowMs() {

@@ -153,12 +153,12 @@ final class RingCall implements Call {
 
     /** Like {@link #run}, for an operation that reads from disk. */
     <Q, T> void runOnWorker(Operation<Q, T> operation, Q request, Outcome<T> outcome) {
-        new Retry<>(this, operation, request, outcome, this::onWorker, false).run();
+        new Retry<>(this, operation, request, outcome, this::onWorkerUnlessCancelled, false).run();
     }
 
     /** Like {@link #runIdempotent}, for an operation that reads from disk. */
     <Q, T> void runIdempotentOnWorker(Operation<Q, T> operation, Q request, Outcome<T> outcome) {
-        new Retry<>(this, operation, request, outcome, this::onWorker, true).run();
+        new Retry<>(this, operation, request, outcome, this::onWorkerUnlessCancelled, true).run();
     }
 
     /**
@@ -171,6 +171,16 @@ final class RingCall implements Call {
             outcome.refused(new Refusal(
                     Reason.BUSY, "too many requests wait for the workers of ring " + ring.name() + "; try again"));
         }
+    }
+
+    private void onWorkerUnlessCancelled(Outcome<?> outcome, Runnable work) {
+        onWorker(outcome, () -> {
+            if (call.carrier().isCancelled()) {
+                outcome.refused(new Refusal(Reason.BUSY, "the call was cancelled while it waited for a worker"));
+            } else {
+                work.run();
+            }
+        });
     }
 
     private static void inline(Outcome<?> outcome, Runnable work) {

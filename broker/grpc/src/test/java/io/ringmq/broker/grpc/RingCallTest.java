@@ -99,6 +99,21 @@ class RingCallTest {
     }
 
     @Test
+    void aWorkerSkipsACancelledCall() throws InterruptedException {
+        Carrier cancelled = new Carrier() {
+            @Override
+            public boolean isCancelled() {
+                return true;
+            }
+        };
+        attempts.add(Attempt.DONE);
+        TestRingCalls.admit(ring, workers, runtime, runtime.nowMs() + TIMEOUT_MS, cancelled)
+                .runOnWorker(this::operation, "", outcome);
+        workers.closeAndWait(60_000);
+        outcome.refusal(Reason.BUSY);
+    }
+
+    @Test
     void anUnknownOutcomeIsRetriedOnlyOnce() {
         attempts.addAll(List.of(Attempt.UNKNOWN, Attempt.UNKNOWN, Attempt.DONE));
         call.runIdempotent(this::operation, "", outcome);

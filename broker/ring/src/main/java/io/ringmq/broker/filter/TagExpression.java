@@ -6,7 +6,6 @@ import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import io.ringmq.remoting.message.MessageProperties;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Parses tag expressions: {@code *} or an empty string for all messages, otherwise tags joined by {@code ||}. */
@@ -17,7 +16,7 @@ public final class TagExpression {
 
     /** Returns the hashes of an expression's {@link #tags}. */
     static Set<Integer> tagHashes(String topic, @Nullable String expression) {
-        return tags(topic, expression).stream().map(MessageProperties::tagHash).collect(Collectors.toUnmodifiableSet());
+        return new TagHashes(tags(topic, expression).stream().mapToInt(MessageProperties::tagHash));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ringmq.broker.group;
 
+import io.ringmq.broker.filter.TagHashes;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +20,11 @@ public record Subscription(
 
     static Subscription of(SubscriptionBody body) {
         return new Subscription(
-                body.topic(), body.expressionType(), body.subString(), Set.copyOf(body.codeSet()), body.subVersion());
+                body.topic(),
+                body.expressionType(),
+                body.subString(),
+                new TagHashes(body.codeSet().stream().mapToInt(Integer::intValue)),
+                body.subVersion());
     }
 
     long heapBytes() {

@@ -33,6 +33,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -216,7 +217,7 @@ public final class OffsetFeature implements Feature {
         QueryCorrectionOffsetHeader header = QueryCorrectionOffsetHeader.parse(request);
         Set<String> excluded = header.filterGroups() == null
                 ? Set.of()
-                : Set.copyOf(List.of(header.filterGroups().split(",")));
+                : new HashSet<>(List.of(header.filterGroups().split(",")));
         Map<Integer, Long> slowest = new TreeMap<>();
         for (String group : view.groupsConsuming(header.topic())) {
             if (!excluded.contains(group)) {

@@ -23,11 +23,19 @@ record PendingPop(
         long turnDeadlineMs,
         boolean hasTurn,
         boolean hasYielded) {
+    /** How long a pop goes on searching after its wait is over. A follower waits slightly longer for the response. */
+    static final long MAX_SEARCH_MS = 2_000;
+
     PendingPop withTurn(boolean isTurn) {
         return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, isTurn, hasYielded);
     }
 
     PendingPop yielded() {
         return new PendingPop(call, request, outcome, filter, startMs, deadlineMs, turnDeadlineMs, hasTurn, true);
+    }
+
+    /** Returns whether the client has left, or is about to time out. */
+    boolean isOverdue(long nowMs) {
+        return call.isAbandoned() || nowMs >= deadlineMs + MAX_SEARCH_MS;
     }
 }

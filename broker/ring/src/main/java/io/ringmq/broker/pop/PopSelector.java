@@ -133,9 +133,15 @@ final class PopSelector {
      * @param attemptId the attempt id of that pop; empty if it has none
      */
     boolean hasMore(GroupQueue queue, String attemptId) {
-        return remaining(queue, from(queue, pops.nextPopOffset(queue))) > 0
+        return !isUnused(queue)
+                && remaining(queue, from(queue, pops.nextPopOffset(queue))) > 0
                 && pops.inFlight(queue) < limits.maxInFlight()
                 && !isBlocked(queue, attemptId);
+    }
+
+    /** Returns whether a queue has never had a message. This is much cheaper than finding the group's offset in it. */
+    boolean isUnused(GroupQueue queue) {
+        return view.maxOffset(queue.topic(), queue.queueId()) == 0;
     }
 
     /**

@@ -296,7 +296,7 @@ final class PopService {
     }
 
     private @Nullable PopSelection choose(GroupQueue queue, PendingPop pop, int remainingMessages, int remainingBytes) {
-        if (!claimedQueues.add(queue)) {
+        if (selector.isUnused(queue) || !claimedQueues.add(queue)) {
             return null;
         }
         boolean kept = false;
@@ -460,7 +460,9 @@ final class PopService {
         }
 
         private void deliverOrRetry(List<PopSelection> granted) {
-            if (granted.isEmpty()) {
+            if (granted.isEmpty() && pop.isOverdue(times.monotonicMs())) {
+                pop.outcome().done(Empty.NO_MATCH);
+            } else if (granted.isEmpty()) {
                 attempt(pop, attemptNumber + 1);
             } else {
                 pop.outcome().done(reader.read(pop.request(), granted, popTimeMs));

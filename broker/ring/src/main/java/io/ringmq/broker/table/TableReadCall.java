@@ -106,6 +106,12 @@ final class TableReadCall {
     }
 
     private void submit(Runnable task) {
-        workers.execute(() -> runGuarded(task));
+        workers.execute(() -> {
+            if (call.client().isOpen()) {
+                runGuarded(task);
+            } else {
+                refuseAsBusy("nobody would receive the response");
+            }
+        });
     }
 }

@@ -18,6 +18,7 @@ import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -123,7 +124,7 @@ final class TopicRecords {
             records.add(Records.deleteTopic(topic));
             requireFits(topics, records);
         }
-        Set<String> deleted = Set.copyOf(topics);
+        Set<String> deleted = new HashSet<>(topics);
         addPopRetries(catalog, (group, topic) -> deleted.contains(topic), records);
         return requireFits(topics, records);
     }
@@ -154,7 +155,7 @@ final class TopicRecords {
             SharedState catalog, List<String> groups, boolean cleanOffset, Function<String, Set<String>> subscribers) {
         List<ProposedRecord> records = new ArrayList<>();
         groups.forEach(group -> records.add(Records.deleteGroup(group, cleanOffset)));
-        Set<String> deleted = Set.copyOf(groups);
+        Set<String> deleted = new HashSet<>(groups);
         addPopRetries(catalog, (group, topic) -> deleted.contains(group), records);
         List<OffsetCommit> unseen = cleanOffset ? unseenResets(catalog, groups, subscribers) : List.of();
         if (!unseen.isEmpty()) {

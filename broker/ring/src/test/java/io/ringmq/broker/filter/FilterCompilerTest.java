@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FilterCompilerTest {
@@ -14,6 +17,15 @@ class FilterCompilerTest {
 
     private MessageFilter large(int number) {
         return compiler.compile("t", "SQL92", "a = '" + number + "x".repeat(FilterCompiler.MAX_CACHED_CHARS / 5) + "'");
+    }
+
+    @Test
+    void tagHashesAreASet() {
+        TagHashes hashes = new TagHashes(IntStream.of(7, -1, 7, 3));
+        assertEquals(Set.of(-1, 3, 7), hashes);
+        assertEquals(
+                List.of(-1, 3, 7),
+                IntStream.range(-5, 10).filter(hashes::contains).boxed().toList());
     }
 
     @Test

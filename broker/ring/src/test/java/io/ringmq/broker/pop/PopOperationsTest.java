@@ -90,6 +90,19 @@ class PopOperationsTest {
     }
 
     @Test
+    void aFilteredPopStopsSearchingBeforeItsClientTimesOut() {
+        for (int i = 0; i < 300; i++) {
+            send("other");
+        }
+        leader.send("t", "wanted", "TAGS\1a\2");
+        PopRequest filtered =
+                new PopRequest("cg", "t", 0, 1, INVISIBLE_MS, 0, true, "TAG", "a", false, false, null, "");
+        leader.beforeNextProposal(() -> leader.timer.advance(PendingPop.MAX_SEARCH_MS));
+        assertEquals(PopResult.Empty.NO_MATCH, call.run(pops.pop(), filtered).result());
+        assertInstanceOf(Popped.class, call.run(pops.pop(), filtered).result());
+    }
+
+    @Test
     void notificationWaitsForAMessageWithoutConsumingIt() {
         NotificationOperation.Request request =
                 new NotificationOperation.Request("cg", "t", PopRequest.ANY_QUEUE, 5_000, false, null);

@@ -1,0 +1,43 @@
+package io.ringmq.remoting.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StaleReadsTest {
+    @ParameterizedTest
+    @CsvSource({
+        RequestCode.POP_MESSAGE + ", 4000, 1",
+        RequestCode.POP_MESSAGE + ", 6000, 0",
+        RequestCode.END_TRANSACTION + ", 6000, 1"
+    })
+    void onlyAReadThatHasWaitedTooLongForAWorkerIsSkipped(int code, long waitMs, int expected)
+            throws InterruptedException {
+        List<Command> handled = new ArrayList<>();
+        HandlerTable handlers = HandlerTable.builder()
+                .on(code, Cost.BOUNDED, (request, responder) -> handled.add(request))
+                .build();
+        try (SimulatedLink link = new SimulatedLink(1_000, handlers, null)) {
+            CompletableFuture<Boolean> free = new CompletableFuture<>();
+            CompletableFuture<Boolean> busy = new CompletableFuture<>();
+            link.workers().resume(Origin.of(null, "other:1"), Cost.BOUNDED, () -> {
+                busy.complete(true);
+                free.join();
+            });
+            busy.join();
+            var unused = link.client.invoke(Command.request(code, Map.of()), 60_000);
+            link.advance(waitMs);
+            assertEquals(1, link.workers().waiting());
+            free.complete(true);
+            link.workers().closeAndWait(60_000);
+            assertEquals(expected, handled.size());
+        }
+    }
+}
