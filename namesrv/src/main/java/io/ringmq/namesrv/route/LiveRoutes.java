@@ -1,7 +1,6 @@
 package io.ringmq.namesrv.route;
 
 import io.ringmq.remoting.transport.MemoryPlan.Share;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,16 +70,17 @@ public final class LiveRoutes {
     }
 
     private void replace(RouteTable next) {
-        List<BrokerAddresses> before = table.brokers();
+        RouteTable before = table;
+        if (next.equals(before)) {
+            return;
+        }
         table = next;
-        List<BrokerAddresses> after = next.brokers();
-        after.stream()
-                .filter(group -> !before.contains(group))
-                .forEach(group -> LOG.info("brokers of {} are now {}", group.brokerName(), group.byId()));
-        before.stream()
-                .map(BrokerAddresses::brokerName)
-                .filter(name -> next.brokers(name).isEmpty())
-                .forEach(name -> LOG.info("the last broker of {} is gone", name));
+        for (String name : next.changedSince(before)) {
+            next.brokers(name)
+                    .ifPresentOrElse(
+                            group -> LOG.info("brokers of {} are now {}", name, group.byId()),
+                            () -> LOG.info("the last broker of {} is gone", name));
+        }
     }
 
     /** A transition from one table to the next at a given time. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -151,8 +152,15 @@ public final class RouteTable {
 
     /** Removes every broker whose last registration or heartbeat arrived on the closed connection. */
     public RouteTable connectionClosed(String connectionId, long nowMs) {
-        return changeAll(group -> group.withMembers(
-                group.members().without(replica -> replica.connectionId().equals(connectionId)), nowMs));
+        return connectionsClosed(Set.of(connectionId), nowMs);
+    }
+
+    /** Like {@link #connectionClosed}, for several connections. */
+    public RouteTable connectionsClosed(Set<String> connectionIds, long nowMs) {
+        return changeAll(group -> group.isEmpty()
+                ? group
+                : group.withMembers(
+                        group.members().without(replica -> connectionIds.contains(replica.connectionId())), nowMs));
     }
 
     /**
@@ -269,6 +277,15 @@ public final class RouteTable {
         return groups.values().stream()
                 .filter(group -> !group.isEmpty())
                 .map(BrokerGroup::addresses)
+                .toList();
+    }
+
+    /** Returns the names of the broker groups whose addresses differ from those in an earlier table. */
+    List<String> changedSince(RouteTable before) {
+        return groups.values().stream()
+                .filter(group -> !group.equals(before.groups.get(group.brokerName())))
+                .map(BrokerGroup::brokerName)
+                .filter(name -> !brokers(name).equals(before.brokers(name)))
                 .toList();
     }
 

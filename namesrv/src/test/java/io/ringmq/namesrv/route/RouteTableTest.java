@@ -32,6 +32,16 @@ class RouteTableTest {
     }
 
     @Test
+    void severalConnectionsCloseInOneChange() {
+        ringOfThree();
+        register(on("r1", "x", 0, new TopicVersion(5, 1, 1)));
+        RouteTable before = table;
+        table = table.heartbeat("r1", "x", "x", ++nowMs).connectionsClosed(Set.of("b", "d", "client"), nowMs);
+        assertEquals(Map.of(0L, "a"), table.brokers("r0").orElseThrow().byId());
+        assertEquals(List.of("r0"), table.changedSince(before));
+    }
+
+    @Test
     void standbyNameRoutesToAFollower() {
         ringOfThree();
         TopicLocation standby = table.routeWithStandbys("T").get(1);
