@@ -7,6 +7,7 @@ import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.access.Caller;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
@@ -31,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most {@value #MAX_IN_FLIGHT} requests are in flight. They share the connection to the leader with forwarded
  * sends. If more were sent than the leader can answer within the timeout, they would be resent repeatedly and delay
- * those sends.
+ * those sends. Each timeout therefore lowers the limit by one, and each response raises it by one.
  */
 public final class OffsetRelay {
     static final int ATTEMPTS = 30;
     static final int MAX_IN_FLIGHT = 1_000;
 
+    static final int MIN_IN_FLIGHT = 32;
     private static final long TIMEOUT_MS = 1_000;
 
     /** The interval for the offsets of pulls on a saturated node. Each costs a request and a record of its own. */
@@ -52,6 +55,7 @@ public final class OffsetRelay {
 
     private final Map<OffsetCommits.Target, PendingOffset> pending = new LinkedHashMap<>();
     private int inFlight;
+    private int maxInFlight = MAX_IN_FLIGHT;
     private boolean flushScheduled;
     private boolean lateFlushScheduled;
     private long failedAttempts;
@@ -134,12 +138,12 @@ public final class OffsetRelay {
         }
         PendingOffset entry = arrived(commit, payer);
         var unused = completionOf(new ArrayList<>(List.of(peers.invoke(address, request(entry, mayGoBack), TIMEOUT_MS)
-                .whenComplete((response, failure) -> settle(entry, response)))));
+                .whenComplete((response, failure) -> onCompletion(entry, response, failure)))));
     }
 
     private synchronized boolean begin(OffsetCommit commit) {
         pending.remove(OffsetCommits.Target.of(commit));
-        if (inFlight >= MAX_IN_FLIGHT || pending.size() + inFlight >= bounds.maxPending()) {
+        if (inFlight >= maxInFlight || pending.size() + inFlight >= bounds.maxPending()) {
             return false;
         }
         inFlight++;
@@ -227,7 +231,7 @@ public final class OffsetRelay {
                 settle(entry, null);
             } else {
                 responses.add(peers.invoke(address, request(entry, false), TIMEOUT_MS)
-                        .whenComplete((response, failure) -> settle(entry, response)));
+                        .whenComplete((response, failure) -> onCompletion(entry, response, failure)));
             }
         }
         return completionOf(responses);
@@ -246,7 +250,7 @@ public final class OffsetRelay {
     private synchronized List<PendingOffset> take(boolean hasLeader) {
         List<PendingOffset> taken = new ArrayList<>();
         Iterator<PendingOffset> oldest = pending.values().iterator();
-        while (oldest.hasNext() && (inFlight < MAX_IN_FLIGHT || !hasLeader)) {
+        while (oldest.hasNext() && (inFlight < maxInFlight || !hasLeader)) {
             taken.add(oldest.next());
             oldest.remove();
             inFlight++;
@@ -255,6 +259,17 @@ public final class OffsetRelay {
             scheduleFlush();
         }
         return taken;
+    }
+
+    private synchronized void onCompletion(
+            PendingOffset entry, @Nullable Command response, @Nullable Throwable failure) {
+        if (response != null) {
+            maxInFlight = Math.min(MAX_IN_FLIGHT, maxInFlight + 1);
+        } else if ((failure instanceof CompletionException ? failure.getCause() : failure)
+                instanceof CommandTimeoutException) {
+            maxInFlight = Math.max(MIN_IN_FLIGHT, maxInFlight - 1);
+        }
+        settle(entry, response);
     }
 
     private synchronized void settle(PendingOffset entry, @Nullable Command response) {

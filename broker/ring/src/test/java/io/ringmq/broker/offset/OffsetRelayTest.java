@@ -139,6 +139,19 @@ class OffsetRelayTest {
     }
 
     @Test
+    void timeoutsShrinkTheWindowAndResponsesGrowIt() {
+        var unused = buffered(OffsetRelay.MAX_IN_FLIGHT);
+        timer.advance(100);
+        passed.forEach(each -> each.response().completeExceptionally(new CommandTimeoutException("slow")));
+        passed.clear();
+        timer.advance(100);
+        assertEquals(OffsetRelay.MIN_IN_FLIGHT, passed.size());
+        respond(0, ResponseCode.SUCCESS);
+        timer.advance(100);
+        assertEquals(OffsetRelay.MIN_IN_FLIGHT + 2, passed.size());
+    }
+
+    @Test
     void flushAlsoWaitsForOffsetsBeyondTheWindow() {
         int queues = 2 * OffsetRelay.MAX_IN_FLIGHT + 1;
         CompletableFuture<Void> flushed = buffered(queues).flush();
