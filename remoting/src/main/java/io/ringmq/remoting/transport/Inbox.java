@@ -210,7 +210,7 @@ final class Inbox implements PartialFramePool.Holder {
     private void receiveOrDefer(InboundFrame frame) {
         if (reservedBytes == 0 || shedding) {
             receive(frame);
-        } else if (yieldQueue().isSpent() && yieldQueue().add(this::resume)) {
+        } else if (yieldQueue().isSpent() && yieldQueue().addLarge(this::resume)) {
             deferred = frame;
             yielded = true;
         } else {

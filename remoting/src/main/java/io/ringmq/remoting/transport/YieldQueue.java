@@ -11,8 +11,17 @@ import java.util.concurrent.TimeUnit;
  * in each pass, so other connections wait for only one slice, however many are busy. Confined to the loop.
  */
 public final class YieldQueue {
+    /** A large frame that takes longer than this makes the next ones wait for as long again, up to the maximum. */
+    private static final long SLOW_FRAME_NANOS = 10 * Inbox.SLICE_NANOS;
+
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final EventLoop loop;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    /** The connections with a large frame whose turn has come during the pause. */
+    private final Queue<Runnable> postponed = new ArrayDeque<>();
+
+    private boolean paused;
     private boolean scheduled;
     private long chargedNanos;
 
@@ -29,8 +38,19 @@ public final class YieldQueue {
         return true;
     }
 
+    /** Like {@link #add}, for a connection that resumes with a large frame. */
+    boolean addLarge(Runnable resume) {
+        return add(() -> {
+            if (paused) {
+                postponed.add(resume);
+            } else {
+                resume.run();
+            }
+        });
+    }
+
     boolean isSpent() {
-        return chargedNanos > Inbox.SLICE_NANOS;
+        return paused || chargedNanos > Inbox.SLICE_NANOS;
     }
 
     /** Counts time against a slice that all connections share. The next resumption begins a new slice. */
@@ -39,6 +59,21 @@ public final class YieldQueue {
         if (isSpent() && waiting.isEmpty()) {
             add(() -> {});
         }
+        if (nanos > SLOW_FRAME_NANOS && !paused && !loop.isShuttingDown()) {
+            // A small request needs several passes, and would otherwise wait for a slow frame in each of them.
+            paused = true;
+            var unused = loop.schedule(this::endPause, Math.min(nanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void endPause() {
+        paused = false;
+        if (!postponed.isEmpty()) {
+            // A spent slice keeps new frames from overtaking these.
+            chargedNanos = 2 * Inbox.SLICE_NANOS;
+        }
+        postponed.forEach(this::addLarge);
+        postponed.clear();
     }
 
     /**
