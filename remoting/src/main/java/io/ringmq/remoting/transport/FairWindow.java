@@ -127,7 +127,6 @@ public final class FairWindow {
             }
             Map.Entry<Waiter, FairQueue.Task> first = byDeadline.firstEntry();
             if (first.getKey().deadlineMs <= uptimeMs.getAsLong()) {
-                first.getKey().timedOut = true;
                 task = first.getValue();
                 queue.remove(task);
             } else if (inFlightCost < maxCost) {
@@ -155,11 +154,10 @@ public final class FairWindow {
         hasBacklog = !waiters.isEmpty();
     }
 
-    private static final class Waiter implements Runnable {
+    private final class Waiter implements Runnable {
         final Request request;
         final long deadlineMs;
         final long arrival;
-        boolean timedOut;
         long cost;
 
         Waiter(Request request, long deadlineMs, long arrival) {
@@ -170,7 +168,7 @@ public final class FairWindow {
 
         @Override
         public void run() {
-            cost = request.run(timedOut);
+            cost = request.run(deadlineMs <= uptimeMs.getAsLong());
         }
     }
 }

@@ -101,7 +101,8 @@ final class PullRpcs {
                 new PullRequest.Filter(ConsumerRequests.filterType(filter), filter.getExpression(), 0),
                 ConsumerRequests.waitMs(request.getLongPollingTimeout(), call.remainingMs()),
                 -1);
-        call.runOnWorker(call.feature(PullFeature.class).pullHereOrAtLeader(), pull, outcome.after(pulled -> {
+        var read = call.unlessCancelled(call.feature(PullFeature.class).pullHereOrAtLeader());
+        call.runOnWorker(read, pull, outcome.after(pulled -> {
             long nextOffset = pulled.found().nextOffset();
             switch (pulled.nextAction()) {
                 case MESSAGES -> deliver(call, request, pulled, outcome);

@@ -90,7 +90,8 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
         warnIfUnordered(call.view(), pop);
         if (inFlight.admit()) {
             call.surviveDisconnect();
-            call.runIdempotentOnWorker(pops.pop(), pop, responding(call, request, pop, inFlight.ending(outcome)));
+            call.runIdempotentOnWorker(
+                    call.unlessCancelled(pops.pop()), pop, responding(call, request, pop, inFlight.ending(outcome)));
         } else {
             outcome.done(NOTHING);
         }

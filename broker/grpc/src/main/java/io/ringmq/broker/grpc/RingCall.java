@@ -153,12 +153,12 @@ final class RingCall implements Call {
 
     /** Like {@link #run}, for an operation that reads from disk. */
     <Q, T> void runOnWorker(Operation<Q, T> operation, Q request, Outcome<T> outcome) {
-        new Retry<>(this, operation, request, outcome, this::onWorkerUnlessCancelled, false).run();
+        new Retry<>(this, operation, request, outcome, this::onWorker, false).run();
     }
 
     /** Like {@link #runIdempotent}, for an operation that reads from disk. */
     <Q, T> void runIdempotentOnWorker(Operation<Q, T> operation, Q request, Outcome<T> outcome) {
-        new Retry<>(this, operation, request, outcome, this::onWorkerUnlessCancelled, true).run();
+        new Retry<>(this, operation, request, outcome, this::onWorker, true).run();
     }
 
     /**
@@ -173,14 +173,15 @@ final class RingCall implements Call {
         }
     }
 
-    private void onWorkerUnlessCancelled(Outcome<?> outcome, Runnable work) {
-        onWorker(outcome, () -> {
+    /** Wraps a read, so that it is skipped if the client has cancelled the call before the read begins. */
+    <Q, T> Operation<Q, T> unlessCancelled(Operation<Q, T> read) {
+        return (same, request, outcome) -> {
             if (call.carrier().isCancelled()) {
                 outcome.refused(new Refusal(Reason.BUSY, "the call was cancelled while it waited for a worker"));
             } else {
-                work.run();
+                read.run(same, request, outcome);
             }
-        });
+        };
     }
 
     private static void inline(Outcome<?> outcome, Runnable work) {

@@ -99,7 +99,7 @@ class RingCallTest {
     }
 
     @Test
-    void aWorkerSkipsACancelledCall() throws InterruptedException {
+    void aWorkerSkipsOnlyTheReadsOfACancelledCall() throws InterruptedException {
         Carrier cancelled = new Carrier() {
             @Override
             public boolean isCancelled() {
@@ -107,10 +107,13 @@ class RingCallTest {
             }
         };
         attempts.add(Attempt.DONE);
-        TestRingCalls.admit(ring, workers, runtime, runtime.nowMs() + TIMEOUT_MS, cancelled)
-                .runOnWorker(this::operation, "", outcome);
+        RingCall gone = TestRingCalls.admit(ring, workers, runtime, runtime.nowMs() + TIMEOUT_MS, cancelled);
+        RecordingOutcome<String> read = new RecordingOutcome<>();
+        gone.runOnWorker(gone.unlessCancelled(this::operation), "", read);
+        gone.runIdempotentOnWorker(this::operation, "", outcome);
         workers.closeAndWait(60_000);
-        outcome.refusal(Reason.BUSY);
+        read.refusal(Reason.BUSY);
+        assertEquals("ok", outcome.result());
     }
 
     @Test

@@ -69,7 +69,8 @@ final class ForwardedBatches {
             start.run();
             return;
         }
-        long maxWaitMs = send.isOneway()
+        // A single message is forwarded when it times out, so it must not time out before an earlier send.
+        long maxWaitMs = send.isOneway() || !isBatch
                 ? FairWindow.MAX_WAIT_MS
                 : RequestSpec.of(send.code()).timeoutMs();
         window.await(origin, maxWaitMs, timedOut -> {

@@ -33,13 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most {@value #MAX_IN_FLIGHT} requests are in flight. They share the connection to the leader with forwarded
  * sends. If more were sent than the leader can answer within the timeout, they would be resent repeatedly and delay
- * those sends. Each timeout therefore lowers the limit by one, and each response raises it by one.
+ * those sends. Each timeout therefore lowers the limit for buffered offsets by one, and each response raises it.
  */
 public final class OffsetRelay {
     static final int ATTEMPTS = 30;
     static final int MAX_IN_FLIGHT = 1_000;
 
     static final int MIN_IN_FLIGHT = 32;
+    /** The number of windows in which the limit doubles from its minimum to its maximum. */
+    private static final int WINDOWS_TO_GROW = 5;
+
     private static final long TIMEOUT_MS = 1_000;
 
     /** The interval for the offsets of pulls on a saturated node. Each costs a request and a record of its own. */
@@ -143,7 +146,7 @@ public final class OffsetRelay {
 
     private synchronized boolean begin(OffsetCommit commit) {
         pending.remove(OffsetCommits.Target.of(commit));
-        if (inFlight >= maxInFlight || pending.size() + inFlight >= bounds.maxPending()) {
+        if (inFlight >= MAX_IN_FLIGHT || pending.size() + inFlight >= bounds.maxPending()) {
             return false;
         }
         inFlight++;
@@ -196,7 +199,7 @@ public final class OffsetRelay {
      * after a window in which the leader was busy or did not respond for a second.
      */
     CompletableFuture<Void> flush() {
-        return flush(bounds.maxPending() / MAX_IN_FLIGHT);
+        return flush(bounds.maxPending() / MAX_IN_FLIGHT + WINDOWS_TO_GROW);
     }
 
     /**

@@ -313,6 +313,15 @@ class LeaderForwarderSendTest {
     }
 
     @Test
+    void aSingleMessageDoesNotOvertakeAOneWayBatchThatMayWaitLonger() {
+        submit(batch("first"));
+        submit(batch("second").oneway());
+        submit(sendTo("single"));
+        timer.advance(2 * TIMEOUT_MS);
+        assertEquals(List.of("first"), forwardedNames());
+    }
+
+    @Test
     void waitingBatchesReportThatThereIsNoLeader() {
         leader.address = null;
         List<Reply> replies = List.of(submit(batch("a")), submit(batch("b")), submit(batch("c")));
