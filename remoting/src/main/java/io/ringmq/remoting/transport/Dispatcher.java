@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Dispatches requests to their handlers, on the calling event loop or on the {@link Workers}. */
 final class Dispatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-    /** The longest time for which a pull or pop waits for a worker, as on stock brokers. */
+    /** The longest time for which a pull or pop waits for a worker. */
     private static final long MAX_READ_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final HandlerTable handlers;

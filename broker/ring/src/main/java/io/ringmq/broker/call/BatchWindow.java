@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the messages of batches that are proposed and not yet applied, because the size of a batch says little about
- * the time that it takes. A single message waits only behind a send of its own connection. Thread-safe.
+ * the time that it takes. A single message is queued only if its connection has a queued send. Thread-safe.
  */
 public final class BatchWindow {
-    /** The refusal of a batch that has waited too long, on a follower or on the leader. */
+    /** The refusal of a batch that has waited too long. Followers recognize its text, so the text must not change. */
     public static final Refusal TIMED_OUT = new Refusal(
             Refusal.Reason.BUSY,
             "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this batch waited too long behind"

@@ -24,12 +24,16 @@ import io.ringmq.remoting.transport.Timeouts;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request that the {@link LeaderForwarder} is forwarding to the leader, including its retries. Its steps run
  * sequentially.
  */
 final class Attempt implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
+
     /** The longest time for which a leader holds a request. */
     private static final long MAX_HOLD_MS = 30_000;
 
@@ -113,6 +117,7 @@ final class Attempt implements Runnable {
                     try {
                         run();
                     } catch (RuntimeException e) {
+                        LOG.error("Cannot forward a send of {}", call.client().hostAndPort(), e);
                         outcomeUnknown = true;
                         refuse(ResponseCode.SYSTEM_ERROR, "cannot forward this send: " + e);
                     }
