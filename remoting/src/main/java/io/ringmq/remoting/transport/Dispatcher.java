@@ -16,6 +16,8 @@ final class Dispatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
     /** The longest time for which a pull or pop waits for a worker. */
     private static final long MAX_READ_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The longest time for which a survey waits for its turn. */
+    private static final long MAX_SURVEY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HandlerTable handlers;
     private Workers workers;
@@ -110,7 +112,7 @@ final class Dispatcher implements AutoCloseable {
     private void schedule(RequestHandler handler, Cost cost, Command request, PendingReply reply) {
         long queuedNanos = reply.connection().nowNanos();
         Runnable work = cost == Cost.SURVEY
-                ? () -> handleIfResponseAwaited(handler, request, reply)
+                ? () -> handleIfResponseAwaited(handler, request, reply, queuedNanos)
                 : () -> handleUnlessStale(handler, request, reply, queuedNanos);
         if (!workers.offer(Origin.of(request, reply.connection()), cost, work)) {
             refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
@@ -133,9 +135,13 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    private void handleIfResponseAwaited(RequestHandler handler, Command request, PendingReply reply) {
+    /** A connection whose reading is paused seems open after its client has left, so the age of a survey counts too. */
+    private void handleIfResponseAwaited(
+            RequestHandler handler, Command request, PendingReply reply, long queuedNanos) {
         if (request.isOneway() || !reply.connection().isOpen()) {
             refuse(reply, ResponseCode.SYSTEM_ERROR, "nobody would receive the response");
+        } else if (reply.connection().nowNanos() - queuedNanos > MAX_SURVEY_WAIT_NANOS) {
+            refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
         } else {
             handle(handler, request, reply);
         }

@@ -14,20 +14,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StaleReadsTest {
     @ParameterizedTest
     @CsvSource({
-        RequestCode.POP_MESSAGE + ", 4000, 1",
-        RequestCode.POP_MESSAGE + ", 6000, 0",
-        RequestCode.END_TRANSACTION + ", 6000, 1"
+        RequestCode.POP_MESSAGE + ", BOUNDED, 4000, 1",
+        RequestCode.POP_MESSAGE + ", BOUNDED, 6000, 0",
+        RequestCode.END_TRANSACTION + ", BOUNDED, 6000, 1",
+        RequestCode.LIST_GROUPS + ", SURVEY, 9000, 1",
+        RequestCode.LIST_GROUPS + ", SURVEY, 11000, 0"
     })
-    void onlyAReadThatHasWaitedTooLongForAWorkerIsSkipped(int code, long waitMs, int expected)
+    void onlyAReadThatHasWaitedTooLongForAWorkerIsSkipped(int code, Cost cost, long waitMs, int expected)
             throws InterruptedException {
         List<Command> handled = new ArrayList<>();
         HandlerTable handlers = HandlerTable.builder()
-                .on(code, Cost.BOUNDED, (request, responder) -> handled.add(request))
+                .on(code, cost, (request, responder) -> handled.add(request))
                 .build();
         try (SimulatedLink link = new SimulatedLink(1_000, handlers, null)) {
             CompletableFuture<Boolean> free = new CompletableFuture<>();
             CompletableFuture<Boolean> busy = new CompletableFuture<>();
-            link.workers().resume(Origin.of(null, "other:1"), Cost.BOUNDED, () -> {
+            link.workers().resume(Origin.of(null, "other:1"), cost, () -> {
                 busy.complete(true);
                 free.join();
             });

@@ -19,13 +19,9 @@ final class BacklogCalculator {
 
     private static final long NARROW = -1;
 
-    /** The maximum number of queues that one response searches for the oldest unconsumed message. */
-    private static final int MAX_AGED_QUEUES = 100_000;
-
     private final SharedState view;
     private final MessageCounts counts;
     private final Map<String, Long> wideTopicSizes = new HashMap<>();
-    private long agedQueues;
 
     BacklogCalculator(SharedState view, MessageCounts counts) {
         this.view = view;
@@ -63,18 +59,6 @@ final class BacklogCalculator {
             });
         }
         return lags;
-    }
-
-    /**
-     * Charges the queues of these topics to the response's limit on age lookups. Returns false if the limit is already
-     * reached.
-     */
-    boolean tryChargeAgeLookup(Set<String> topics) {
-        if (agedQueues >= MAX_AGED_QUEUES) {
-            return false;
-        }
-        topics.forEach(topic -> agedQueues += view.usedQueues(topic).length);
-        return true;
     }
 
     private long messagesIfWide(String topic) {

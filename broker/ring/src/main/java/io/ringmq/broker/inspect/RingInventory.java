@@ -110,6 +110,10 @@ final class RingInventory {
         return new BacklogCalculator(view, counts.get());
     }
 
+    private BacklogAges ages() {
+        return new BacklogAges(view, runtime.uptimeMs(), runtime.clock().millis());
+    }
+
     synchronized Snapshot snapshot() {
         long startMs = runtime.uptimeMs().getAsLong();
         if (startMs < last.staleAtMs()) {
@@ -124,7 +128,7 @@ final class RingInventory {
             lags.forEach((topic, lag) -> lagByTopic
                     .computeIfAbsent(topic, any -> new LongSummaryStatistics())
                     .accept(lag));
-            groups.add(row(group, lags, false));
+            groups.add(row(group, lags, null));
         }
         LongSummaryStatistics noGroups = new LongSummaryStatistics();
         MessageCounts held = counts.get();
@@ -198,13 +202,14 @@ final class RingInventory {
                 ? groups(visibility)
                 : groupsOf(query.consuming())
                         .filter(visibility::group)
-                        .map(group -> row(group, query.consuming(), false, backlogs));
+                        .map(group -> row(group, query.consuming(), null, backlogs));
         boolean all = !query.deadLetters() || !names.isEmpty();
         Listing<GroupRow> listing = list(rows.filter(row -> all || row.sortValue(Sort.DEAD_LETTERS) > 0), query, names);
+        BacklogAges ages = ages();
         return query.ages()
                 ? new Listing<>(
                         listing.rows().stream()
-                                .map(row -> row(row.name(), query.consuming(), true, backlogs))
+                                .map(row -> row(row.name(), query.consuming(), ages, backlogs))
                                 .toList(),
                         listing.total(),
                         listing.namesHash())
@@ -245,14 +250,15 @@ final class RingInventory {
      * Returns the row of a group.
      *
      * @param topic the topic to report on; empty for all topics of the group
+     * @param ages null to omit the age
      */
-    private GroupRow row(String group, String topic, boolean withAge, BacklogCalculator backlogs) {
+    private GroupRow row(String group, String topic, @Nullable BacklogAges ages, BacklogCalculator backlogs) {
         Set<String> topics =
                 topic.isEmpty() ? backlogs.counts().topicsOf(group) : LagTopics.of(view, group, Set.of(topic));
-        return row(group, backlogs.lagByTopic(group, topics), withAge && backlogs.tryChargeAgeLookup(topics));
+        return row(group, backlogs.lagByTopic(group, topics), ages);
     }
 
-    private GroupRow row(String group, Map<String, Long> lags, boolean withAge) {
+    private GroupRow row(String group, Map<String, Long> lags, @Nullable BacklogAges ages) {
         Set<String> topics = lags.keySet();
         Set<String> read = Objects.requireNonNullElse(topics.isEmpty() ? consumers.topics(group) : null, topics);
         return new GroupRow(
@@ -263,16 +269,8 @@ final class RingInventory {
                         .mapToDouble(topic -> traffic.consumedPerSecond(group, topic))
                         .sum(),
                 lags.values().stream().reduce(Long::sum).orElse(null),
-                withAge ? ageMs(group, topics) : null,
+                ages == null ? null : ages.ageMs(group, topics),
                 DeadLetterMarks.open(view, group, Long.MAX_VALUE));
-    }
-
-    private @Nullable Long ageMs(String group, Set<String> topics) {
-        return topics.stream()
-                .flatMap(topic -> view.lags(group, topic).map(lag -> ageMs(topic, lag)))
-                .filter(Objects::nonNull)
-                .max(Long::compare)
-                .orElse(topics.stream().anyMatch(topic -> view.readQueues(topic) > 0) ? 0L : null);
     }
 
     private long messages(TopicConfig topic, MessageCounts held) {
@@ -335,7 +333,7 @@ final class RingInventory {
                 .map(queue -> progress(group, queue, backlogs.counts()))
                 .toList();
         return new Detail<>(
-                row(group, "", true, backlogs),
+                row(group, "", ages(), backlogs),
                 queues,
                 topics.stream().mapToInt(view::readQueues).sum());
     }

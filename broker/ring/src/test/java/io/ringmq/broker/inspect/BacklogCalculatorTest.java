@@ -1,7 +1,9 @@
 package io.ringmq.broker.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.ring.TestRing;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,16 @@ class BacklogCalculatorTest {
         for (String group : List.of("g", "newcomer")) {
             assertEquals(Map.of("wide", view.backlog(group, "wide")), backlogs().lagByTopic(group, Set.of("wide")));
         }
+    }
+
+    @Test
+    void anAgeIsUnknownOnceTheLookupsOfAResponseHaveTakenTooLong() {
+        long nowMs = view.storeTimeMs("wide", 2, 0).orElseThrow() + 7;
+        assertEquals(7, new BacklogAges(view, () -> 0, nowMs).ageMs("g", Set.of("wide")));
+
+        AtomicLong uptimeMs = new AtomicLong();
+        assertNull(new BacklogAges(view, () -> uptimeMs.addAndGet(10), nowMs).ageMs("g", Set.of("wide")));
+        assertTrue(uptimeMs.get() < 10 * QUEUES);
     }
 
     @Test
