@@ -10,7 +10,8 @@ public enum Cost {
 
     /**
      * The handler changes nothing, and its time or memory grows with the data on the server: lists, statistics and
-     * searches. Surveys run one at a time on a dedicated thread, and are skipped if nobody would receive the response.
+     * searches. Surveys run one at a time on a dedicated thread, and are skipped if nobody would receive the response
+     * or if they have waited too long.
      */
     SURVEY
 }

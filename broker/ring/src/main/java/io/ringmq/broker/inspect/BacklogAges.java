@@ -27,7 +27,10 @@ final class BacklogAges {
         this.nowMs = nowMs;
     }
 
-    /** Returns the age of a group's oldest unconsumed message, or null if no topic is readable or the time is up. */
+    /**
+     * Returns the age of a group's oldest unconsumed message, or null if no topic is readable. When the time is up,
+     * returns the greatest age found so far, or null if there is none.
+     */
     @Nullable
     Long ageMs(String group, Set<String> topics) {
         long[] oldestMs = {nowMs};
@@ -40,7 +43,7 @@ final class BacklogAges {
                         return hasTime();
                     });
             if (!complete) {
-                return null;
+                return oldestMs[0] < nowMs ? nowMs - oldestMs[0] : null;
             }
         }
         return topics.stream().anyMatch(topic -> view.readQueues(topic) > 0) ? nowMs - oldestMs[0] : null;

@@ -113,8 +113,10 @@ public final class OffsetWire {
                     new RemotingCall(request, responder).replying(unused -> {}).failed(e);
                 }
             };
+            // Unlike a resumed task, a new survey is skipped if its client has left or has waited too long.
+            Runnable resumed = cost == Cost.SURVEY ? () -> responder.survey(handling) : handling;
             commits.allSettled(
-                    () -> workers.resume(Origin.of(request, responder.connection()), cost, handling),
+                    () -> workers.resume(Origin.of(request, responder.connection()), cost, resumed),
                     () -> responder.reply(RefusalCodec.toResponse(request, OffsetCommits.UNSETTLED)));
         };
     }

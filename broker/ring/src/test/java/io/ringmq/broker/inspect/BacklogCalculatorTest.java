@@ -60,12 +60,14 @@ class BacklogCalculatorTest {
     }
 
     @Test
-    void anAgeIsUnknownOnceTheLookupsOfAResponseHaveTakenTooLong() {
+    void theSearchForAgesEndsWhenItHasTakenTooLong() {
         long nowMs = view.storeTimeMs("wide", 2, 0).orElseThrow() + 7;
         assertEquals(7, new BacklogAges(view, () -> 0, nowMs).ageMs("g", Set.of("wide")));
 
         AtomicLong uptimeMs = new AtomicLong();
-        assertNull(new BacklogAges(view, () -> uptimeMs.addAndGet(10), nowMs).ageMs("g", Set.of("wide")));
+        BacklogAges slow = new BacklogAges(view, () -> uptimeMs.addAndGet(10), nowMs);
+        assertEquals(7, slow.ageMs("g", Set.of("wide")));
+        assertNull(slow.ageMs("g", Set.of("wide")));
         assertTrue(uptimeMs.get() < 10 * QUEUES);
     }
 

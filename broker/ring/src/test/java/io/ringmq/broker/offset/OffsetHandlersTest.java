@@ -1,6 +1,7 @@
 package io.ringmq.broker.offset;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
@@ -152,6 +153,14 @@ class OffsetHandlersTest {
         assertReported("\"t@cg\":{\"0\":6}", RequestCode.GET_ALL_CONSUMER_OFFSET, Map.of());
         ring.handle(updateRequest(0, 7).oneway());
         assertReported("7", RequestCode.QUERY_CORRECTION_OFFSET, Map.of("compareGroup", "x", "topic", "t"));
+    }
+
+    @Test
+    void aSurveyThatHasWaitedForCommitsIsAdmittedAgain() {
+        Command request = Command.request(RequestCode.GET_ALL_CONSUMER_OFFSET, Map.of());
+        assertFalse(ring.handle(request).surveyed);
+        ring.handle(updateRequest(0, 5).oneway());
+        assertTrue(ring.handle(request).surveyed);
     }
 
     private void assertReported(String expected, int code, Map<String, String> fields) {

@@ -25,6 +25,9 @@ public final class Reply implements Responder {
     /** True if a oneway request counts as in flight until its response. */
     public boolean kept;
 
+    /** True if the handler has scheduled a survey. */
+    public boolean surveyed;
+
     private final Connection connection;
     private @Nullable Command recorded;
 
@@ -63,6 +66,12 @@ public final class Reply implements Responder {
     @Override
     public void keepUntilReply() {
         kept = true;
+    }
+
+    @Override
+    public void survey(Runnable task) {
+        surveyed = true;
+        task.run();
     }
 
     public synchronized boolean hasResponse() {

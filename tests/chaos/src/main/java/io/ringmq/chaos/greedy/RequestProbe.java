@@ -21,7 +21,8 @@ final class RequestProbe {
     private static final int BUSY_ATTEMPTS = 3;
 
     private static final int REMARK_CHARS = 300;
-    private static final Pattern OVERLOADED = Pattern.compile("OVERLOAD|no memory for the response|other large lists");
+    private static final Pattern OVERLOADED =
+            Pattern.compile("OVERLOAD|TIMEOUT_CLEAN_QUEUE|no memory for the response|other large lists");
     /** The remarks of limits that do not respond with SYSTEM_BUSY. */
     private static final Pattern FULL =
             Pattern.compile("delete some|at most \\d+ users|table is full|budget|bound for lists|16 MiB of names");
