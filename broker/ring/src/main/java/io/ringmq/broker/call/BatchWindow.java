@@ -40,8 +40,12 @@ public final class BatchWindow {
             ClientWorkers workers,
             Timer timer) {
         this.notLeading = notLeading;
-        window = new FairWindow(
-                maxMessages,
+        window = newWindow(maxMessages, uptimeMs, workers, timer);
+    }
+
+    static FairWindow newWindow(int maxCost, LongSupplier uptimeMs, ClientWorkers workers, Timer timer) {
+        return new FairWindow(
+                maxCost,
                 uptimeMs,
                 step -> workers.resume(WORKER_SHARE, Cost.BOUNDED, step),
                 timer.delayedBy(FairWindow.CHECK_INTERVAL_MS));

@@ -1,5 +1,8 @@
 package io.ringmq.broker.topic;
 
+import static io.ringmq.broker.topic.RouteAnnouncingResponder.announcing;
+
+import io.ringmq.broker.call.ListWindow;
 import io.ringmq.broker.call.StrictBodies;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
@@ -38,6 +41,7 @@ public final class GroupConfigFeature implements Feature {
     private final CreationPolicy creations;
     private final TopicTable versions;
     private final RouteAnnouncer routes;
+    private final ListWindow lists;
 
     /**
      * Creates the feature.
@@ -49,12 +53,14 @@ public final class GroupConfigFeature implements Feature {
             CatalogView catalog,
             CreationPolicy creations,
             TopicTable versions,
-            RouteAnnouncer routes) {
+            RouteAnnouncer routes,
+            ListWindow lists) {
         this.proposals = proposals;
         this.catalog = catalog;
         this.creations = creations;
         this.versions = versions;
         this.routes = routes;
+        this.lists = lists;
     }
 
     @Override
@@ -65,8 +71,8 @@ public final class GroupConfigFeature implements Feature {
         table.on(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, this::listGroups);
         table.on(
                 RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
-                ProposalHandlers.requiringDiskSpace(proposals, this::putList));
-        table.on(RequestCode.DELETE_SUBSCRIPTION_GROUP_LIST, this::deleteList);
+                announcing(routes, lists.limit(ProposalHandlers.requiringDiskSpace(proposals, this::putList))));
+        table.on(RequestCode.DELETE_SUBSCRIPTION_GROUP_LIST, announcing(routes, lists.limit(this::deleteList)));
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200). Responds once the group is replicated. */
@@ -84,7 +90,7 @@ public final class GroupConfigFeature implements Feature {
         TopicChecks.requireBounded(SubscriptionGroupList.decode(request.body()).groups())
                 .forEach(group ->
                         records.add(creations.group(validate(group), Cause.OPERATOR, Caller.ofAdmitted(request))));
-        propose(request, new RouteAnnouncingResponder(responder, routes), TopicChecks.requireFits(records));
+        propose(request, responder, TopicChecks.requireFits(records));
     }
 
     /**
@@ -101,10 +107,7 @@ public final class GroupConfigFeature implements Feature {
     private void deleteList(Command request, Responder responder) {
         DeleteListBody body = DeleteListBody.decode(request.body());
         TopicChecks.requireBounded(body.groups()).forEach(CreationPolicy::requireUserGroup);
-        propose(
-                request,
-                new RouteAnnouncingResponder(responder, routes),
-                creations.deleteGroups(body.groups(), body.cleanOffset()));
+        propose(request, responder, creations.deleteGroups(body.groups(), body.cleanOffset()));
     }
 
     private void propose(Command request, Responder responder, List<ProposedRecord> records) {

@@ -3,6 +3,7 @@ package io.ringmq.broker.topic;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Connection;
+import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 
 /**
@@ -10,6 +11,10 @@ import io.ringmq.remoting.transport.Responder;
  * applications use the topic as soon as they get the response.
  */
 record RouteAnnouncingResponder(Responder responder, RouteAnnouncer announcement) implements Responder {
+    static RequestHandler announcing(RouteAnnouncer routes, RequestHandler handler) {
+        return (request, responder) -> handler.handle(request, new RouteAnnouncingResponder(responder, routes));
+    }
+
     @Override
     public Connection connection() {
         return responder.connection();

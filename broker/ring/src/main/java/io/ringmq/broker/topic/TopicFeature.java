@@ -1,5 +1,8 @@
 package io.ringmq.broker.topic;
 
+import static io.ringmq.broker.topic.RouteAnnouncingResponder.announcing;
+
+import io.ringmq.broker.call.ListWindow;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.runtime.Feature;
@@ -38,9 +41,6 @@ import java.util.function.Function;
 
 /** Serves the operator requests that create, change, delete and list topics, individually or in bulk. */
 public final class TopicFeature implements Feature {
-    /**
-     * The timeout of a forwarded request. mqadmin waits five seconds, and sends a topic's deletion to every replica.
-     */
     /** The field that shows 5.5 tools that the table is complete. Without it, they request further pages. */
     private static final String TOTAL_TOPICS = "totalTopicNum";
 
@@ -52,6 +52,7 @@ public final class TopicFeature implements Feature {
     private final CreationPolicy creations;
     private final TopicTable table;
     private final RouteAnnouncer routes;
+    private final ListWindow lists;
     private final RetentionPolicy retention;
     private final Function<String, Set<String>> subscribers;
     private final Runnable flushOffsets;
@@ -68,6 +69,7 @@ public final class TopicFeature implements Feature {
             CreationPolicy creations,
             TopicTable table,
             RouteAnnouncer routes,
+            ListWindow lists,
             Function<String, Set<String>> subscribers,
             Runnable flushOffsets,
             RetentionPolicy retention) {
@@ -77,21 +79,24 @@ public final class TopicFeature implements Feature {
         this.creations = creations;
         this.table = table;
         this.routes = routes;
+        this.lists = lists;
         this.subscribers = subscribers;
         this.flushOffsets = flushOffsets;
     }
 
     @Override
     public void register(FeatureHandlers table) {
-        table.on(RequestCode.UPDATE_AND_CREATE_TOPIC, ProposalHandlers.requiringDiskSpace(proposals, this::put));
-        table.on(RequestCode.DELETE_TOPIC_IN_BROKER, this::delete);
+        table.on(
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                announcing(routes, ProposalHandlers.requiringDiskSpace(proposals, this::put)));
+        table.on(RequestCode.DELETE_TOPIC_IN_BROKER, announcing(routes, this::delete));
         table.on(RequestCode.GET_TOPIC_CONFIG, this::getTopic);
         table.on(RequestCode.GET_ALL_TOPIC_CONFIG, this::listTopics);
         table.on(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER, this::listSystemTopics);
         table.on(
                 RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
-                ProposalHandlers.requiringDiskSpace(proposals, this::putList));
-        table.on(RequestCode.DELETE_TOPIC_IN_BROKER_LIST, this::deleteList);
+                announcing(routes, lists.limit(ProposalHandlers.requiringDiskSpace(proposals, this::putList))));
+        table.on(RequestCode.DELETE_TOPIC_IN_BROKER_LIST, announcing(routes, lists.limit(this::deleteList)));
     }
 
     /**
@@ -180,11 +185,7 @@ public final class TopicFeature implements Feature {
 
     private void propose(Command request, Responder responder, List<ProposedRecord> records) {
         ProposalHandlers.propose(
-                proposals,
-                request,
-                new RouteAnnouncingResponder(responder, routes),
-                records,
-                results -> request.reply(ResponseCode.SUCCESS, null));
+                proposals, request, responder, records, results -> request.reply(ResponseCode.SUCCESS, null));
     }
 
     /** Handles GET_ALL_TOPIC_CONFIG (21). */
