@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * that groups that already pop can continue when there is no capacity for new ones. Thread-safe.
  */
 final class PopBudgets {
+    private static final long FULL_POP_BYTES = PopUsage.ofMessages(32, "");
+
+    /** Pops may begin in the first half of the reserve, which leaves the rest for renewals. */
+    private static final int RESERVE_DIVISOR = 16;
 
     private final CatalogBudgets catalog;
     private final PopState pops;
@@ -47,6 +51,7 @@ final class PopBudgets {
      */
     void requireShare(@Nullable String user, String group) {
         if (user == null
+                && !mayUseReserve(group)
                 && pops.usage().messages.of(group) > Math.max(0, messages.limitBytes() - messages.usedBytes())) {
             refusals.increment();
             throw new RefusedException(
@@ -55,6 +60,13 @@ final class PopBudgets {
                             + messages.limitBytes() + " bytes, of which a group may hold as many as stay free);"
                             + " acknowledge messages sooner, or give all nodes a larger heap");
         }
+    }
+
+    /** Many groups together can fill the budget. A group that has popped before and acknowledges can then continue. */
+    private boolean mayUseReserve(String group) {
+        return pops.usage().messages.of(group) < FULL_POP_BYTES
+                && pops.usage().queues.of(group) > 0
+                && messages.usedBytes() - messages.limitBytes() < messages.limitBytes() / RESERVE_DIVISOR;
     }
 
     /**
@@ -81,10 +93,10 @@ final class PopBudgets {
      */
     ProposedRecord withCost(@Nullable String user, PopCommand.Take take, String attemptId, ProposedRecord record) {
         long bytes = PopUsage.ofMessages(take.offsets().size(), attemptId);
-        return withQueueCost(
-                user,
-                take.queue(),
-                messages.cost(user, take.queue().group(), bytes).attachTo(record));
+        String group = take.queue().group();
+        ByteCost cost = messages.cost(user, group, bytes);
+        boolean fromReserve = user == null && mayUseReserve(group);
+        return withQueueCost(user, take.queue(), (fromReserve ? cost.fromReserve() : cost).attachTo(record));
     }
 
     /**

@@ -62,6 +62,20 @@ class PopBudgetsTest {
     }
 
     @Test
+    void withoutUsersManyGroupsThatNeverAcknowledgeDoNotBlockAnExistingGroup() {
+        send(1);
+        popping.texts("cg");
+        send(100);
+        assertRefusedInTheEnd(
+                "popped messages is used up",
+                i -> popping.pop("g" + i, false, null).response());
+        popping.pop("g0", false, null).response(ResponseCode.SYSTEM_BUSY);
+
+        assertEquals(32, popping.texts("cg").size());
+        popping.pop("cg", false, null).response(ResponseCode.SYSTEM_BUSY);
+    }
+
+    @Test
     void existingPopGroupsContinueWhenTheBudgetAdmitsNoNewGroups() {
         send(1);
         popping.texts("cg");
