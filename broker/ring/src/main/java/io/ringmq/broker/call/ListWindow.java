@@ -47,20 +47,30 @@ public final class ListWindow {
                     responder.reply(RefusalCodec.toResponse(request, refusal));
                     return 0;
                 }
-                handle(handler, call);
+                handleQueued(handler, call);
                 return 1;
             });
         };
     }
 
     private void handle(RequestHandler handler, RemotingCall call) {
-        Responder releasing = new ReleasingResponder(call.responder(), window.acquire(1));
+        Runnable release = window.acquire(1);
         try {
-            handler.handle(call.request(), releasing);
-        } catch (MalformedBodyException e) {
-            releasing.reply(call.request().reply(ResponseCode.INVALID_PARAMETER, e.getMessage()));
+            handler.handle(call.request(), new ReleasingResponder(call.responder(), release));
         } catch (RuntimeException e) {
-            new RemotingCall(call.request(), releasing).replying(unused -> {}).failed(e);
+            release.run();
+            throw e;
+        }
+    }
+
+    /** A list that has waited runs outside the transport, which otherwise turns an exception into a response. */
+    private void handleQueued(RequestHandler handler, RemotingCall call) {
+        try {
+            handle(handler, call);
+        } catch (MalformedBodyException e) {
+            call.responder().reply(call.request().reply(ResponseCode.INVALID_PARAMETER, e.getMessage()));
+        } catch (RuntimeException e) {
+            call.replying(unused -> {}).failed(e);
         }
     }
 

@@ -47,11 +47,13 @@ class ListWindowTest {
         ring.onWorker(() -> whileInFlight(ListWindow.MAX_LISTS, () -> {
             replies.add(send(deletion("direct")));
             replies.add(send(LeaderFields.redirectable(deletion("forwarded"))));
+            replies.add(send(deletion("t").withBody(new byte[] {'['})));
             replies.forEach(Reply::assertPending);
             ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
         }));
         replies.get(0).response(ResponseCode.SUCCESS);
         replies.get(1).response(ResponseCode.SYSTEM_BUSY);
+        replies.get(2).response(ResponseCode.INVALID_PARAMETER);
         assertNull(ring.view().topic("direct"));
         assertNotNull(ring.view().topic("forwarded"));
     }

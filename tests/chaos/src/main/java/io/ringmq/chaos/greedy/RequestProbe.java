@@ -100,7 +100,8 @@ final class RequestProbe {
 
     /** Returns whether a handler threw an unexpected exception. */
     static boolean isFailure(Command lastResponse) {
-        return String.valueOf(lastResponse.remark()).startsWith("internal error");
+        String remark = String.valueOf(lastResponse.remark());
+        return remark.startsWith("internal error") || remark.startsWith("the broker failed on this request");
     }
 
     static String describe(@Nullable Command lastResponse) {
