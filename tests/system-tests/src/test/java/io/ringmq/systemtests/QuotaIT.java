@@ -1,6 +1,7 @@
 package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.client.admin.Quota;
@@ -11,6 +12,7 @@ import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicDescription;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
+import io.ringmq.cluster.Placement;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.EventLog;
 import io.ringmq.remoting.access.Credentials;
@@ -42,8 +44,13 @@ class QuotaIT {
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final Duration WINDOW = Duration.ofSeconds(20);
 
+    /** Brokers compile as in production. Without the optimizing compiler, TLS takes over 10 ms for a batch on each hop. */
+    private static final Placement OPTIMIZED =
+            new Placement(Placement.LOOPBACK.namesrvHost(), List.of(), "env _JAVA_OPTIONS=-XX:TieredStopAtLevel=4");
+
     @AutoClose
-    private final GrpcCluster cluster = new GrpcCluster("quotas", true, spec -> ClusterHarness.calm(spec.withHttp()));
+    private final GrpcCluster cluster = new GrpcCluster(
+            "quotas", true, spec -> ClusterHarness.calm(spec.withHttp().withPlacement(OPTIMIZED)));
 
     private final Await await = cluster.cluster().await();
     private final SecuredCluster secured = new SecuredCluster(cluster.cluster());
@@ -92,6 +99,16 @@ class QuotaIT {
         return sorted.get(sorted.size() * 99 / 100) / 1e6;
     }
 
+    /** Gets the compilers' work done, which would otherwise raise the latency without a flood, and so the limit. */
+    private void warmUp() {
+        try (Tenant busy = new Tenant(cluster.producer().group("busy").build(), "quiet", 2_000)) {
+            for (int window = 0; window < 3; window++) {
+                assertFalse(busy.measure().isEmpty());
+            }
+        }
+        await.pause(WARM_UP);
+    }
+
     @Test
     void aTenantAtTenTimesItsQuotaStaysAtItAndDoesNotSlowAnother() {
         cluster.cluster().createTopic("noisy", 4);
@@ -103,7 +120,7 @@ class QuotaIT {
                 .timeout(Duration.ofSeconds(5))
                 .build();
         try (Tenant quiet = new Tenant(cluster.producer().group("quiet").build(), "quiet", QUIET_PER_SECOND)) {
-            await.pause(WARM_UP.multipliedBy(2));
+            warmUp();
             double aloneMs = p99Ms(quiet.measure());
             try (Tenant noisy = new Tenant(flooding, "noisy", 10 * QUOTA)) {
                 await.pause(WARM_UP);
