@@ -1,6 +1,7 @@
 package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,6 +19,8 @@ import io.ringmq.cluster.process.Signal;
 import io.ringmq.cluster.stock.StockVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,10 +56,12 @@ class FloatingAddressIT {
                 .reasonMissing()
                 .or(Balancer::reasonUnavailable)
                 .ifPresent(reason -> assumeTrue(false, reason));
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":"))
-                        .anyMatch(dir -> Files.isExecutable(Path.of(dir, "keepalived"))),
-                "no keepalived");
+        for (String program : List.of("keepalived", "nft")) {
+            assumeTrue(
+                    Stream.of(System.getenv("PATH").split(":"))
+                            .anyMatch(dir -> Files.isExecutable(Path.of(dir, program))),
+                    "no " + program);
+        }
     }
 
     @AfterEach
@@ -92,7 +97,9 @@ class FloatingAddressIT {
                                 TIMEOUT,
                                 () -> consumed.values().stream().allMatch(log -> log.has("consumed")));
                 for (Fault fault : Fault.values()) {
-                    leader = inject(fault, leader, cluster, consumed);
+                    try (Socket idle = new Socket(floating, 10911)) {
+                        leader = inject(fault, leader, cluster, consumed, idle);
+                    }
                 }
             } finally {
                 programs.forEach(EventProcess::close);
@@ -108,7 +115,8 @@ class FloatingAddressIT {
     }
 
     /** Returns the leader afterwards. */
-    private int inject(Fault fault, int leader, LocalCluster cluster, Map<StockVersion, EventLog> consumed) {
+    private int inject(Fault fault, int leader, LocalCluster cluster, Map<StockVersion, EventLog> consumed, Socket idle)
+            throws IOException {
         List<Long> pid = List.of(cluster.pid(leader));
         long fromMs = cluster.await().clock().millis();
         switch (fault) {
@@ -135,7 +143,10 @@ class FloatingAddressIT {
             case HANDED_OVER -> {}
             case KILLED -> cluster.startNode(leader);
             case FROZEN -> Signal.CONT.send(pid);
-            case CUT_OFF -> run(leader, "ip link set eth0 up");
+            case CUT_OFF -> {
+                assertResetFollowsCommits(idle);
+                run(leader, "ip link set eth0 up");
+            }
         }
         cluster.await()
                 .until(
@@ -144,6 +155,19 @@ class FloatingAddressIT {
                         () -> HttpGetResult.get(host(leader) + ":5557", "/ready")
                                 .isOk());
         return awaitAddressAtLeader(cluster, -1);
+    }
+
+    /** Commits offsets on a connection that the new host does not know. The reset must fail a read, not a write. */
+    private void assertResetFollowsCommits(Socket stale) throws IOException {
+        String seen = run(holders().get(0), "nft list set ip ringmq seen");
+        assertTrue(seen.contains("elements"), "no commit of a stock client was recognized: " + seen);
+        stale.setTcpNoDelay(true);
+        stale.setSoTimeout(3_000);
+        byte[] commit = "\0\0\0\30\0\0\0\24{\"code\":15,\"flag\":2}".getBytes(StandardCharsets.US_ASCII);
+        for (int queue = 0; queue < 4; queue++) {
+            stale.getOutputStream().write(commit);
+        }
+        assertThrows(SocketException.class, stale.getInputStream()::read);
     }
 
     private static long longestPauseMs(List<Event> messages, long fromMs) {
@@ -209,8 +233,8 @@ class FloatingAddressIT {
     }
 
     private void startKeepalived(LocalCluster cluster, int node, String shipped) throws IOException {
-        String text = Files.readString(
-                cluster.distribution().home().resolve("packaging/one-address").resolve(shipped));
+        Path dir = cluster.distribution().home().resolve("packaging/one-address");
+        String text = Files.readString(dir.resolve(shipped)).replace("/opt/ringmq/one-address", dir.toString());
         Path file = Files.writeString(
                 cluster.spec().dir().resolve("keepalived-" + node + ".conf"), text.replace("192.0.2.100", floating));
         start(
