@@ -89,6 +89,11 @@ public final class Budget {
         return usage.bytes().getAsLong();
     }
 
+    /** Returns by how much the table and the admitted writes exceed the limit; negative while there is space. */
+    public synchronized long excessBytes() {
+        return usedBytes() + pendingBytes - limitBytes();
+    }
+
     /**
      * Returns the user who is charged for a call. It is null without access control, and for the holder of the admin
      * key.

@@ -62,11 +62,11 @@ final class PopBudgets {
         }
     }
 
-    /** Many groups together can fill the budget. A group that has popped before and acknowledges can then continue. */
+    /** Many groups together can fill the budget. A known group with few messages in flight can then continue. */
     private boolean mayUseReserve(String group) {
         return pops.usage().messages.of(group) < FULL_POP_BYTES
                 && pops.usage().queues.of(group) > 0
-                && messages.usedBytes() - messages.limitBytes() < messages.limitBytes() / RESERVE_DIVISOR;
+                && messages.excessBytes() < messages.limitBytes() / RESERVE_DIVISOR;
     }
 
     /**

@@ -1,8 +1,11 @@
 package io.ringmq.broker.pop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.budget.Budget;
+import io.ringmq.broker.budget.ByteCost;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.Records;
 import io.ringmq.remoting.body.PopBodies.RequestMode;
@@ -73,6 +76,24 @@ class PopBudgetsTest {
 
         assertEquals(32, popping.texts("cg").size());
         popping.pop("cg", false, null).response(ResponseCode.SYSTEM_BUSY);
+    }
+
+    @Test
+    void popsThatAreNotYetAppliedCountTowardsTheirHalfOfTheReserve() {
+        send(1);
+        popping.texts("cg");
+        send(1);
+        Budget budget = ring.budgets().all().stream()
+                .filter(each -> each.name().equals("popped messages"))
+                .findFirst()
+                .orElseThrow();
+        ByteCost proposed =
+                budget.cost(null, "other", budget.limitBytes() * 17 / 16).fromReserve();
+        assertNull(budget.reserve(proposed));
+        popping.pop("cg", false, null).response(ResponseCode.SYSTEM_BUSY);
+
+        budget.settle(proposed, false);
+        assertEquals(1, popping.texts("cg").size());
     }
 
     @Test
