@@ -38,6 +38,9 @@ public final class GroupMembers {
     /** The group name under which requesters are stored, since they are identified by client id alone. */
     private static final String NO_GROUP = "";
 
+    /** The group name for the latest other connection that names a known requester, and has sent no heartbeat. */
+    private static final String UNCONFIRMED = "unconfirmed";
+
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembers.class);
 
     private final MemberTable consumers;
@@ -214,11 +217,13 @@ public final class GroupMembers {
      */
     public void recordRequester(Call call, ClientInfo client) {
         GroupMember member = member(call, client);
-        if (client.id().length() > HeartbeatBody.MAX_CLIENT_ID_CHARS || !isPlausible(member)) {
+        boolean isPlausible = isPlausible(member);
+        if (client.id().length() > HeartbeatBody.MAX_CLIENT_ID_CHARS
+                || (!isPlausible && producers.hasConnection(member.endpoint()))) {
             return;
         }
         try {
-            requesters.recordHeartbeat(NO_GROUP, member);
+            requesters.recordHeartbeat(isPlausible ? NO_GROUP : UNCONFIRMED, member);
             scheduleSweep();
         } catch (RefusedException e) {
             LOG.debug("the budget has no space for requester {}", call.client().hostAndPort(), e);
@@ -230,7 +235,7 @@ public final class GroupMembers {
         if (producers.hasConnection(requester.endpoint())) {
             return reported.stream().anyMatch(producer -> producer.endpoint().equals(requester.endpoint()));
         }
-        return requesters.withClientId(requester.clientId()).stream()
+        return requesters.withClientId(requester.clientId(), NO_GROUP::equals).stream()
                 .noneMatch(known -> Objects.equals(known.user(), requester.user())
                         && !known.endpoint().equals(requester.endpoint()));
     }
@@ -246,12 +251,28 @@ public final class GroupMembers {
     }
 
     /**
+     * Returns the connections on which a client may wait for replies, the most likely first. That one can be half-open
+     * after a network fault, so those on which the same user has sent the client's requests follow.
+     */
+    public List<ClientEndpoint> requesterEndpoints(String clientId) {
+        GroupMember first = requester(clientId);
+        if (first == null) {
+            return List.of();
+        }
+        return Stream.concat(Stream.of(first), requesters.withClientId(clientId).stream())
+                .filter(member -> Objects.equals(member.user(), first.user()))
+                .map(GroupMember::endpoint)
+                .distinct()
+                .toList();
+    }
+
+    /**
      * Returns the receiver of replies for a client id, or null if no client with that id is connected. Anyone can claim
      * any id in a heartbeat, so an authenticated client must also have sent a request here. If several clients qualify,
      * the earliest is chosen.
      */
-    public @Nullable GroupMember requester(String clientId) {
-        List<GroupMember> senders = requesters.withClientId(clientId);
+    private @Nullable GroupMember requester(String clientId) {
+        List<GroupMember> senders = requesters.withClientId(clientId, NO_GROUP::equals);
         for (GroupMember producer : producers.withClientId(clientId)) {
             if (producer.user() == null
                     || senders.stream().anyMatch(sender -> sender.endpoint().equals(producer.endpoint()))) {

@@ -233,8 +233,14 @@ public final class MemberTable {
     }
 
     /** Returns the connected clients with this id in any group, in the order of joining. */
-    synchronized List<GroupMember> withClientId(String clientId) {
+    List<GroupMember> withClientId(String clientId) {
+        return withClientId(clientId, group -> true);
+    }
+
+    /** Returns the connected clients with this id in some groups, in the order of joining. */
+    synchronized List<GroupMember> withClientId(String clientId, Predicate<String> inGroup) {
         return byClientId.getOrDefault(clientId, Set.of()).stream()
+                .filter(slot -> inGroup.test(slot.group))
                 .map(slot -> slot.member)
                 .filter(member -> member.endpoint().isOpen())
                 .toList();

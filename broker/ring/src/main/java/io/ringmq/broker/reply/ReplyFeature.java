@@ -40,6 +40,7 @@ public final class ReplyFeature implements Feature {
                         .at(members)
                         .fanOut(),
                 throttle,
+                runtime.timer(),
                 new ReplyHandler.Options(limits, identity.clientAddress(), runtime.clock()))));
         requesters = new RequesterTrackingWire(membership, acknowledgements);
     }

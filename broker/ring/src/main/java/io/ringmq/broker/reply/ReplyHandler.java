@@ -1,15 +1,16 @@
 package io.ringmq.broker.reply;
 
+import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.ClientEndpoint.Response;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.cluster.FanOut;
-import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.message.BrokerProperties;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.send.SendLimits;
 import io.ringmq.broker.state.CatalogView;
+import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.SendHeaders.ReplyMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
@@ -20,12 +21,13 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ConnectionClosedException;
+import io.ringmq.remoting.protocol.InFlightLimitException;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import java.time.Clock;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +44,16 @@ public final class ReplyHandler implements RequestHandler {
     /** The timeout of a delivery. Stock repliers wait three seconds for the response. */
     static final long TIMEOUT_MS = 2_500;
 
+    /** How long a requester's connection may be silent before its next one, or the other nodes, get the reply too. */
+    static final long NEXT_CONNECTION_MS = 500;
+
     private static final String BORN_HOST = "bornHost";
 
     private final GroupMembers clients;
     private final CatalogView catalog;
     private final FanOut otherNodes;
     private final Throttle throttle;
+    private final Timer timer;
     private final Options options;
 
     /**
@@ -58,7 +64,13 @@ public final class ReplyHandler implements RequestHandler {
     public record Options(SendLimits limits, String storeHost, Clock clock) {}
 
     public ReplyHandler(
-            GroupMembers clients, CatalogView catalog, FanOut otherNodes, Throttle throttle, Options options) {
+            GroupMembers clients,
+            CatalogView catalog,
+            FanOut otherNodes,
+            Throttle throttle,
+            Timer timer,
+            Options options) {
+        this.timer = timer;
         this.throttle = throttle;
         this.clients = clients;
         this.catalog = catalog;
@@ -114,7 +126,7 @@ public final class ReplyHandler implements RequestHandler {
         private final Outcome<Command> outcome;
         private final SendMessageHeader header;
         private final String clientId;
-        private final AtomicBoolean responded = new AtomicBoolean();
+        private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
 
         Delivery(RemotingCall call, Outcome<Command> outcome, SendMessageHeader header, String clientId) {
             request = call.request();
@@ -125,43 +137,49 @@ public final class ReplyHandler implements RequestHandler {
         }
 
         void start() {
-            GroupMember requester = clients.requester(clientId);
-            if (requester == null) {
-                forwardToOthers();
+            pushTo(clients.requesterEndpoints(clientId)).whenComplete((any, failure) -> respond(undelivered(failure)));
+        }
+
+        /** Tries the connections in turn, and then the other nodes. Completes when all those attempts have ended. */
+        private CompletableFuture<?> pushTo(List<ClientEndpoint> endpoints) {
+            if (endpoints.isEmpty()) {
+                return forwardToOthers();
+            }
+            var push = endpoints.get(0).pushReply(push().toFields(), request.body(), TIMEOUT_MS);
+            CompletableFuture<Boolean> moveOn = new CompletableFuture<>();
+            Timer.Timeout silence = timer.after(NEXT_CONNECTION_MS, () -> moveOn.complete(true));
+            // After the response, the body counts against no limit, so these callbacks must not retain it.
+            responded.thenRun(() -> {
+                silence.cancel();
+                push.cancel(false);
+            });
+            return CompletableFuture.allOf(
+                    push.whenComplete((response, failure) -> pushed(response, failure, moveOn)),
+                    moveOn.thenCompose(any -> pushTo(endpoints.subList(1, endpoints.size()))));
+        }
+
+        private void pushed(
+                @Nullable Response response, @Nullable Throwable failure, CompletableFuture<Boolean> moveOn) {
+            if (response != null) {
+                respond(response.isSuccess() ? delivered() : failed(response.code() + " " + response.remark()));
+            } else if (failure instanceof ConnectionClosedException || failure instanceof InFlightLimitException) {
+                // The requester may have reconnected meanwhile.
+                moveOn.complete(true);
             } else {
-                requester
-                        .endpoint()
-                        .pushReply(push().toFields(), request.body(), TIMEOUT_MS)
-                        .whenComplete(this::pushed);
+                respond(failed(String.valueOf(failure)));
             }
         }
 
-        private void pushed(@Nullable Response response, @Nullable Throwable failure) {
-            if (response != null && response.isSuccess()) {
-                respond(delivered());
-            } else if (failure instanceof ConnectionClosedException) {
-                // The requester may have reconnected to another node meanwhile.
-                forwardToOthers();
-            } else {
-                String reason = response == null ? String.valueOf(failure) : response.code() + " " + response.remark();
-                respond(request.reply(
-                        ResponseCode.SYSTEM_ERROR, "push reply message to " + clientId + " fail: " + reason));
-            }
-        }
-
-        private void forwardToOthers() {
+        private CompletableFuture<?> forwardToOthers() {
             if (LeaderFields.isRelayed(request)) {
-                respond(notFound());
-                return;
+                return CompletableFuture.completedFuture(null);
             }
             Command forwarded = LeaderFields.markRelayed(request.answered()).withField(BORN_HOST, bornHost());
-            otherNodes
-                    .invokeAll(forwarded, TIMEOUT_MS, response -> respond(delivered()))
-                    .thenRun(() -> respond(notFound()));
+            return otherNodes.invokeAll(forwarded, TIMEOUT_MS, response -> respond(delivered()));
         }
 
         private void respond(Command response) {
-            if (responded.compareAndSet(false, true)) {
+            if (responded.complete(true)) {
                 outcome.done(response);
             }
         }
@@ -191,7 +209,14 @@ public final class ReplyHandler implements RequestHandler {
                     .withHeader(new SendMessageResponseHeader("0", Math.max(0, header.queueId()), 0, null, null, null));
         }
 
-        private Command notFound() {
+        private Command failed(String reason) {
+            return request.reply(ResponseCode.SYSTEM_ERROR, "push reply message to " + clientId + " fail: " + reason);
+        }
+
+        private Command undelivered(@Nullable Throwable failure) {
+            if (failure != null && failure.getCause() instanceof InFlightLimitException full) {
+                return failed(full.toString());
+            }
             return request.reply(
                     ResponseCode.SYSTEM_ERROR, "push reply message fail, channel of <" + clientId + "> not found.");
         }

@@ -3,6 +3,8 @@ package io.ringmq.broker.reply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.cluster.ClusterNodes;
 import io.ringmq.broker.cluster.Nameservers;
@@ -26,9 +28,11 @@ import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.ConnectionClosedException;
+import io.ringmq.remoting.protocol.InFlightLimitException;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.access.Caller;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +40,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplyHandlerTest {
     private static final String REPLIES = "DefaultCluster_REPLY_TOPIC";
@@ -60,6 +66,7 @@ class ReplyHandlerTest {
                             ring.timer)
                     .fanOut(),
             ring.ring().feature(SendFeature.class).throttle(),
+            ring.timer,
             new ReplyHandler.Options(new SendLimits(1_000, 1, 1_000), "127.0.0.1:10911", ring.timer));
 
     private CompletableFuture<Command> ask(String address, Command request, long timeoutMs) {
@@ -200,7 +207,7 @@ class ReplyHandlerTest {
     }
 
     @Test
-    void replyIsForwardedOnlyIfTheRequesterDisconnected() {
+    void aPushIsForwardedAfterADisconnectButNotAfterItsTimeout() {
         connect("c1");
         requester.client = request -> CompletableFuture.failedFuture(new ConnectionClosedException("gone"));
         reply(TO_C1).assertPending();
@@ -211,6 +218,37 @@ class ReplyHandlerTest {
         requester.close();
         reply(TO_C1).assertPending();
         assertEquals(4, requests.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplyIsForwardedWhileItsRequestersConnectionIsSilent(boolean hasMoved) {
+        connect("c1");
+        CompletableFuture<Command> push = new CompletableFuture<>();
+        requester.client = request -> push;
+        Reply reply = reply(TO_C1);
+        ring.timer.advance(ReplyHandler.NEXT_CONNECTION_MS);
+        respondFromOtherNodes(hasMoved ? ResponseCode.SUCCESS : ResponseCode.SYSTEM_ERROR);
+        if (!hasMoved) {
+            reply.assertPending();
+            push.complete(requests.get(0).request().reply(ResponseCode.SUCCESS, null));
+        }
+        reply.response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void aReplyIsForwardedIfItsRequestersConnectionIsBackedUp() {
+        connect("c1");
+        requester.client = request -> CompletableFuture.failedFuture(new InFlightLimitException("backed up"));
+        Reply reply = reply(TO_C1);
+        respondFromOtherNodes(ResponseCode.SYSTEM_ERROR);
+        assertTrue(String.valueOf(reply.response(ResponseCode.SYSTEM_ERROR).remark())
+                .contains("backed up"));
+    }
+
+    private void respondFromOtherNodes(int code) {
+        assertEquals(2, requests.size());
+        requests.forEach(sent -> sent.response().complete(sent.request().reply(code, null)));
     }
 
     @Test
@@ -279,6 +317,72 @@ class ReplyHandlerTest {
         replyInRing().response(ResponseCode.SUCCESS);
         heartbeat(requester, "c1");
         replyInRing().response(ResponseCode.SUCCESS);
+    }
+
+    /** Connects c1 twice, and returns the result of a push on its first connection. */
+    private CompletableFuture<Command> reconnect(boolean hadHeartbeat) {
+        ring.createTopic("t", 1);
+        FakeConnection first = new FakeConnection(50_003);
+        if (hadHeartbeat) {
+            heartbeat(first, "c1");
+        }
+        ask(first, TO_C1);
+        ask(requester, TO_C1);
+        CompletableFuture<Command> result = new CompletableFuture<>();
+        first.client = request -> result;
+        requester.client = request -> {
+            pushed.add(request);
+            return CompletableFuture.completedFuture(request.reply(ResponseCode.SUCCESS, null));
+        };
+        return result;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequesterWhoseOldConnectionIsHalfOpenGetsItsReplyOnTheNewOne(boolean hadHeartbeat) {
+        CompletableFuture<Command> first = reconnect(hadHeartbeat);
+        Reply reply = replyInRing();
+        ring.timer.advance(ReplyHandler.NEXT_CONNECTION_MS);
+        reply.response(ResponseCode.SUCCESS);
+        first.completeExceptionally(new ConnectionClosedException("gone"));
+        assertEquals(1, pushed.size());
+    }
+
+    @Test
+    void aReplyTakesTheNewConnectionAsSoonAsTheOldOneCloses() {
+        CompletableFuture<Command> first = reconnect(true);
+        Reply reply = replyInRing();
+        first.completeExceptionally(new ConnectionClosedException("gone"));
+        reply.response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void aSecondConnectionGetsNoReplyWhileTheFirstResponds() {
+        CompletableFuture<Command> first = reconnect(false);
+        Reply reply = replyInRing();
+        first.complete(Command.request(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, Map.of())
+                .reply(ResponseCode.SUCCESS, null));
+        reply.response(ResponseCode.SUCCESS);
+        ring.timer.advance(ReplyHandler.TIMEOUT_MS);
+        assertEquals(List.of(), pushed);
+    }
+
+    @Test
+    void onlyTheLatestConnectionOfTheSameUserIsASecondChoice() {
+        List<ClientEndpoint> endpoints = new ArrayList<>();
+        for (String user : List.of("shop", "shop", "shop", "other")) {
+            FakeConnection from = new FakeConnection(50_010 + endpoints.size());
+            Command request =
+                    new Caller(user, "127.0.0.1", null).stamp(Command.request(RequestCode.SEND_MESSAGE_V2, Map.of()));
+            RemotingCall call = new RemotingCall(request, new Reply(from));
+            clients.recordRequester(call, new ClientInfo("c1", Language.JAVA, 515));
+            endpoints.add(call.client());
+        }
+        assertEquals(List.of(endpoints.get(0), endpoints.get(2)), clients.requesterEndpoints("c1"));
+        clients.disconnected(endpoints.get(3));
+        clients.disconnected(endpoints.get(0));
+        assertEquals(
+                List.of(), clients.requesterEndpoints("c1"), "the second choice may only have forwarded a request");
     }
 
     @Test
