@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * stored.
  *
  * <p>Producers are connected to the leaders, and to one more node of each ring. If the requester is not connected to
- * this node, the reply is forwarded to all other nodes of the cluster concurrently. A forwarded reply is not forwarded
- * again. Never blocks; thread-safe.
+ * this node, or is silent here, the reply is forwarded to all other nodes of the cluster concurrently. A forwarded
+ * reply is not forwarded again. Never blocks; thread-safe.
  */
 public final class ReplyHandler implements RequestHandler {
     /** The timeout of a delivery. Stock repliers wait three seconds for the response. */
@@ -214,8 +214,8 @@ public final class ReplyHandler implements RequestHandler {
         }
 
         private Command undelivered(@Nullable Throwable failure) {
-            if (failure != null && failure.getCause() instanceof InFlightLimitException full) {
-                return failed(full.toString());
+            if (failure != null && !(failure.getCause() instanceof ConnectionClosedException)) {
+                return failed(String.valueOf(failure.getCause()));
             }
             return request.reply(
                     ResponseCode.SYSTEM_ERROR, "push reply message fail, channel of <" + clientId + "> not found.");
