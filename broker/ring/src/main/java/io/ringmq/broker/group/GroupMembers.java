@@ -251,35 +251,28 @@ public final class GroupMembers {
     }
 
     /**
-     * Returns the connections on which a client may wait for replies, the most likely first. That one can be half-open
-     * after a network fault, so those on which the same user has sent the client's requests follow.
+     * Returns the members of one user that may wait for a client id's replies, the most likely first. Anyone can claim
+     * any id in a heartbeat, so an authenticated client must also have sent a request here. The earliest such client is
+     * the first. Its connection can be half-open, so those on which its user has sent the client's requests follow.
+     *
+     * @param user the requester's user, or null for any
      */
-    public List<ClientEndpoint> requesterEndpoints(String clientId) {
-        GroupMember first = requester(clientId);
-        if (first == null) {
-            return List.of();
-        }
-        return Stream.concat(Stream.of(first), requesters.withClientId(clientId).stream())
-                .filter(member -> Objects.equals(member.user(), first.user()))
-                .map(GroupMember::endpoint)
-                .distinct()
+    public List<GroupMember> requesters(String clientId, @Nullable String user) {
+        List<GroupMember> senders = requesters.withClientId(clientId, NO_GROUP::equals);
+        Stream<GroupMember> reported = producers.withClientId(clientId).stream()
+                .filter(producer -> producer.user() == null
+                        || senders.stream().anyMatch(sender -> sender.endpoint().equals(producer.endpoint())));
+        return Stream.concat(reported, senders.stream())
+                .filter(member -> user == null || user.equals(member.user()))
+                .limit(1)
+                .flatMap(first -> Stream.concat(Stream.of(first), otherConnections(first)))
                 .toList();
     }
 
-    /**
-     * Returns the receiver of replies for a client id, or null if no client with that id is connected. Anyone can claim
-     * any id in a heartbeat, so an authenticated client must also have sent a request here. If several clients qualify,
-     * the earliest is chosen.
-     */
-    private @Nullable GroupMember requester(String clientId) {
-        List<GroupMember> senders = requesters.withClientId(clientId, NO_GROUP::equals);
-        for (GroupMember producer : producers.withClientId(clientId)) {
-            if (producer.user() == null
-                    || senders.stream().anyMatch(sender -> sender.endpoint().equals(producer.endpoint()))) {
-                return producer;
-            }
-        }
-        return senders.isEmpty() ? null : senders.get(0);
+    private Stream<GroupMember> otherConnections(GroupMember requester) {
+        return requesters.withClientId(requester.clientId()).stream()
+                .filter(member -> Objects.equals(member.user(), requester.user()))
+                .filter(member -> !member.endpoint().equals(requester.endpoint()));
     }
 
     /** Handles the unregistration of a consumer. */

@@ -5,6 +5,7 @@ import io.ringmq.broker.call.ClientEndpoint.Response;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.cluster.FanOut;
+import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.message.BrokerProperties;
 import io.ringmq.broker.quota.Throttle;
@@ -27,6 +28,7 @@ import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ public final class ReplyHandler implements RequestHandler {
     static final long NEXT_CONNECTION_MS = 500;
 
     private static final String BORN_HOST = "bornHost";
+    private static final String REQUESTER_USER = "requesterUser";
 
     private final GroupMembers clients;
     private final CatalogView catalog;
@@ -126,6 +129,7 @@ public final class ReplyHandler implements RequestHandler {
         private final Outcome<Command> outcome;
         private final SendMessageHeader header;
         private final String clientId;
+        private final List<GroupMember> requesters;
         private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
 
         Delivery(RemotingCall call, Outcome<Command> outcome, SendMessageHeader header, String clientId) {
@@ -134,10 +138,12 @@ public final class ReplyHandler implements RequestHandler {
             this.outcome = outcome;
             this.header = header;
             this.clientId = clientId;
+            requesters = clients.requesters(clientId, forwardedField(REQUESTER_USER));
         }
 
         void start() {
-            pushTo(clients.requesterEndpoints(clientId)).whenComplete((any, failure) -> respond(undelivered(failure)));
+            pushTo(requesters.stream().map(GroupMember::endpoint).distinct().toList())
+                    .whenComplete((any, failure) -> respond(undelivered(failure)));
         }
 
         /** Tries the connections in turn, and then the other nodes. Completes when all those attempts have ended. */
@@ -174,7 +180,11 @@ public final class ReplyHandler implements RequestHandler {
             if (LeaderFields.isRelayed(request)) {
                 return CompletableFuture.completedFuture(null);
             }
-            Command forwarded = LeaderFields.markRelayed(request.answered()).withField(BORN_HOST, bornHost());
+            // On another node, a different user may have claimed the client id.
+            String user = requesters.isEmpty() ? null : requesters.get(0).user();
+            Command forwarded = LeaderFields.markRelayed(request.answered())
+                    .withField(BORN_HOST, bornHost())
+                    .replacingFields(REQUESTER_USER::equals, user == null ? Map.of() : Map.of(REQUESTER_USER, user));
             return otherNodes.invokeAll(forwarded, TIMEOUT_MS, response -> respond(delivered()));
         }
 
@@ -198,9 +208,12 @@ public final class ReplyHandler implements RequestHandler {
         }
 
         private String bornHost() {
-            String forwardedHost =
-                    LeaderFields.isRelayed(request) ? request.fields().get(BORN_HOST) : null;
+            String forwardedHost = forwardedField(BORN_HOST);
             return forwardedHost == null ? responder.connection().remoteAddress() : forwardedHost;
+        }
+
+        private @Nullable String forwardedField(String name) {
+            return LeaderFields.isRelayed(request) ? request.fields().get(name) : null;
         }
 
         /** Returns the response of a stock broker that does not store replies. */

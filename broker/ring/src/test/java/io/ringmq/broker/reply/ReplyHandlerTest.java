@@ -10,6 +10,7 @@ import io.ringmq.broker.cluster.ClusterNodes;
 import io.ringmq.broker.cluster.Nameservers;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.group.ClientInfo;
+import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.send.SendFeature;
@@ -237,6 +238,39 @@ class ReplyHandlerTest {
     }
 
     @Test
+    void aReplyThatIsForwardedForASilentRequesterReachesOnlyTheSameUser() {
+        ClientEndpoint silent = connectAs("shop", requester);
+        requester.client = request -> new CompletableFuture<>();
+        reply(TO_C1);
+        ring.timer.advance(ReplyHandler.NEXT_CONNECTION_MS);
+        Command forwarded = requests.get(0).request();
+
+        // From here on, the handler plays the node that receives the forwarded reply.
+        clients.disconnected(silent);
+        FakeConnection other = new FakeConnection(50_003);
+        other.client = request -> {
+            pushed.add(request);
+            return CompletableFuture.completedFuture(request.reply(ResponseCode.SUCCESS, null));
+        };
+        connectAs("other", other);
+        handle(forwarded).response(ResponseCode.SYSTEM_ERROR);
+
+        FakeConnection moved = new FakeConnection(50_004);
+        moved.client = request -> CompletableFuture.completedFuture(request.reply(ResponseCode.SUCCESS, null));
+        connectAs("shop", moved);
+        handle(forwarded).response(ResponseCode.SUCCESS);
+        assertEquals(List.of(), pushed);
+    }
+
+    private ClientEndpoint connectAs(String user, FakeConnection from) {
+        Command request =
+                new Caller(user, "127.0.0.1", null).stamp(Command.request(RequestCode.SEND_MESSAGE_V2, Map.of()));
+        RemotingCall call = new RemotingCall(request, new Reply(from));
+        clients.recordRequester(call, new ClientInfo("c1", Language.JAVA, 515));
+        return call.client();
+    }
+
+    @Test
     void aReplyIsForwardedIfItsRequestersConnectionIsBackedUp() {
         connect("c1");
         requester.client = request -> CompletableFuture.failedFuture(new InFlightLimitException("backed up"));
@@ -371,18 +405,16 @@ class ReplyHandlerTest {
     void onlyTheLatestConnectionOfTheSameUserIsASecondChoice() {
         List<ClientEndpoint> endpoints = new ArrayList<>();
         for (String user : List.of("shop", "shop", "shop", "other")) {
-            FakeConnection from = new FakeConnection(50_010 + endpoints.size());
-            Command request =
-                    new Caller(user, "127.0.0.1", null).stamp(Command.request(RequestCode.SEND_MESSAGE_V2, Map.of()));
-            RemotingCall call = new RemotingCall(request, new Reply(from));
-            clients.recordRequester(call, new ClientInfo("c1", Language.JAVA, 515));
-            endpoints.add(call.client());
+            endpoints.add(connectAs(user, new FakeConnection(50_010 + endpoints.size())));
         }
-        assertEquals(List.of(endpoints.get(0), endpoints.get(2)), clients.requesterEndpoints("c1"));
+        assertEquals(
+                List.of(endpoints.get(0), endpoints.get(2)),
+                clients.requesters("c1", null).stream()
+                        .map(GroupMember::endpoint)
+                        .toList());
         clients.disconnected(endpoints.get(3));
         clients.disconnected(endpoints.get(0));
-        assertEquals(
-                List.of(), clients.requesterEndpoints("c1"), "the second choice may only have forwarded a request");
+        assertEquals(List.of(), clients.requesters("c1", null), "the second choice may only have forwarded a request");
     }
 
     @Test
