@@ -255,7 +255,7 @@ public final class GroupMembers {
      * any id in a heartbeat, so an authenticated client must also have sent a request here. The earliest such client is
      * the first. Its connection can be half-open, so those on which its user has sent the client's requests follow.
      *
-     * @param user the requester's user, or null for any
+     * @param user the requester's user, or null for any; without access control, every client matches
      */
     public List<GroupMember> requesters(String clientId, @Nullable String user) {
         List<GroupMember> senders = requesters.withClientId(clientId, NO_GROUP::equals);
@@ -263,7 +263,7 @@ public final class GroupMembers {
                 .filter(producer -> producer.user() == null
                         || senders.stream().anyMatch(sender -> sender.endpoint().equals(producer.endpoint())));
         return Stream.concat(reported, senders.stream())
-                .filter(member -> user == null || user.equals(member.user()))
+                .filter(member -> user == null || member.user() == null || user.equals(member.user()))
                 .limit(1)
                 .flatMap(first -> Stream.concat(Stream.of(first), otherConnections(first)))
                 .toList();

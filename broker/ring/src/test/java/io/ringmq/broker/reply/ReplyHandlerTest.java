@@ -262,6 +262,20 @@ class ReplyHandlerTest {
         assertEquals(List.of(), pushed);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {Caller.ANONYMOUS, "shop"})
+    void aNodeWhoseAccessControlIsStillOffDeliversAReplyForAnyUser(String user) {
+        ClientEndpoint gone = connectAs(user, requester);
+        requester.close();
+        reply(TO_C1);
+        clients.disconnected(gone);
+
+        FakeConnection moved = new FakeConnection(50_003);
+        ring.createTopic("t", 1);
+        ask(moved, TO_C1);
+        ring.handle(requests.get(0).request(), replier).response(ResponseCode.SUCCESS);
+    }
+
     private ClientEndpoint connectAs(String user, FakeConnection from) {
         Command request =
                 new Caller(user, "127.0.0.1", null).stamp(Command.request(RequestCode.SEND_MESSAGE_V2, Map.of()));
