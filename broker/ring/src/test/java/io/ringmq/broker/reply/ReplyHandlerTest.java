@@ -265,10 +265,10 @@ class ReplyHandlerTest {
     @ParameterizedTest
     @ValueSource(strings = {Caller.ANONYMOUS, "shop"})
     void aNodeWhoseAccessControlIsStillOffDeliversAReplyForAnyUser(String user) {
-        ClientEndpoint gone = connectAs(user, requester);
-        requester.close();
+        connectAs(user, requester);
+        requester.client = request -> new CompletableFuture<>();
         reply(TO_C1);
-        clients.disconnected(gone);
+        ring.timer.advance(ReplyHandler.NEXT_CONNECTION_MS);
 
         FakeConnection moved = new FakeConnection(50_003);
         ring.createTopic("t", 1);
