@@ -9,7 +9,9 @@ import io.ringmq.store.state.StateStoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -271,7 +273,10 @@ public final class QueueIndex {
     public long searchByTimestamp(
             LongUnaryOperator storedMs, long minOffset, long maxOffset, long timestampMs, Boundary boundary) {
         boolean upper = boundary == Boundary.UPPER;
-        long found = new TimeSearch(storedMs, timeMs -> timeMs < timestampMs || (upper && timeMs == timestampMs))
+        // In a short queue, the search asks for the same offsets repeatedly.
+        Map<Long, Long> known = new HashMap<>();
+        LongUnaryOperator cached = offset -> known.computeIfAbsent(offset, storedMs::applyAsLong);
+        long found = new TimeSearch(cached, timeMs -> timeMs < timestampMs || (upper && timeMs == timestampMs))
                 .first(minOffset, maxOffset, nowMs.getAsLong());
         return upper && found > minOffset ? found - 1 : found;
     }

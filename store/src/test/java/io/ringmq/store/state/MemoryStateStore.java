@@ -90,6 +90,11 @@ public final class MemoryStateStore implements StateStore {
 
     @Override
     public synchronized @Nullable StateEntry floor(Family family, byte[] key, int prefixBytes) {
+        BytesRead.addEntry(key.length);
+        return findFloor(family, key, prefixBytes);
+    }
+
+    private @Nullable StateEntry findFloor(Family family, byte[] key, int prefixBytes) {
         requireOpen();
         Map.Entry<byte[], byte[]> floor = current.of(family).floorEntry(key);
         if (floor == null || !sharesPrefix(floor.getKey(), key, prefixBytes)) {
@@ -111,7 +116,7 @@ public final class MemoryStateStore implements StateStore {
 
     @Override
     public synchronized void scanFromFloor(Family family, byte[] key, int prefixBytes, Visitor visitor) {
-        StateEntry floor = floor(family, key, prefixBytes);
+        StateEntry floor = findFloor(family, key, prefixBytes);
         NavigableMap<byte[], byte[]> from = current.of(family).tailMap(floor == null ? key : floor.key(), true);
         visitAll(from, (found, value) -> sharesPrefix(found, key, prefixBytes) && visitor.visit(found, value));
     }

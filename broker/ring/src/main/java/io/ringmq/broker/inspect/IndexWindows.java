@@ -29,6 +29,20 @@ final class IndexWindows {
     /** Returns the entry at an offset or, if the offset is in a gap, the next one in the direction of the scan. */
     @Nullable
     QueueEntry next(int queue, long offset) {
+        QueueEntry found = inLog(queue, offset);
+        if (found != null) {
+            return found;
+        }
+        return backwards
+                ? view.lastBefore(topic, queue, offset + 1)
+                : view.read(topic, queue, view.firstReadable(topic, queue, offset), 1).stream()
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Returns the entry at an offset, or null if the log does not have that message. */
+    @Nullable
+    QueueEntry inLog(int queue, long offset) {
         List<QueueEntry> window = windows.getOrDefault(queue, List.of());
         // The rows of a compacted topic have gaps, and their entries carry whole messages.
         if (find(window, offset) == null && offset >= view.firstInLog(topic, queue)) {
@@ -39,15 +53,7 @@ final class IndexWindows {
                     .toList();
             windows.put(queue, window);
         }
-        QueueEntry found = find(window, offset);
-        if (found != null) {
-            return found;
-        }
-        return backwards
-                ? view.lastBefore(topic, queue, offset + 1)
-                : view.read(topic, queue, view.firstReadable(topic, queue, offset), 1).stream()
-                        .findFirst()
-                        .orElse(null);
+        return find(window, offset);
     }
 
     private static @Nullable QueueEntry find(List<QueueEntry> window, long offset) {

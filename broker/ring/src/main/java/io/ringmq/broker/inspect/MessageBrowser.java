@@ -193,7 +193,7 @@ final class MessageBrowser {
         IndexWindows index = new IndexWindows(view, query.topic(), query.newest());
         boolean skips = onlyOpen && !query.newest() && TopicNames.isDeadLetter(query.topic());
         for (int queue = 0; queue < queues; queue++) {
-            long first = start(query, queue, last);
+            long first = start(query, index, queue, last);
             head(query, index, queue, skips ? page.marks.of(queue).nextOpen(first) : first, last)
                     .ifPresent(heads::add);
         }
@@ -214,24 +214,28 @@ final class MessageBrowser {
         return (applied == null ? log.startOffset() : applied.endOffset()) - 1;
     }
 
-    private long start(BrowseQuery query, int queue, long end) {
+    /** Returns where the scan of a queue starts. A topic can have very many queues, so this avoids index lookups. */
+    private long start(BrowseQuery query, IndexWindows index, int queue, long end) {
         if (query.newest()) {
             long byTime = query.toMs() == Long.MAX_VALUE
                     ? Long.MAX_VALUE
                     : view.offsetByTimestamp(query.topic(), queue, query.toMs() + 1, Boundary.LOWER);
-            return Math.min(byTime, firstAfter(query.topic(), queue, end)) - 1;
+            return Math.min(byTime, firstAfter(query.topic(), index, queue, end)) - 1;
         }
-        long byTime = view.offsetByTimestamp(query.topic(), queue, query.fromMs(), Boundary.LOWER);
-        return query.after() < 0 ? byTime : Math.max(byTime, firstAfter(query.topic(), queue, query.after()));
+        long byTime = query.fromMs() <= 0
+                ? view.minOffset(query.topic(), queue)
+                : view.offsetByTimestamp(query.topic(), queue, query.fromMs(), Boundary.LOWER);
+        return query.after() < 0 ? byTime : Math.max(byTime, firstAfter(query.topic(), index, queue, query.after()));
     }
 
     /**
      * Returns the offset of the first message after a log position. Checks the end of the queue first, which is the
      * common case when tailing.
      */
-    private long firstAfter(String topic, int queue, long position) {
+    private long firstAfter(String topic, IndexWindows index, int queue, long position) {
         long maxOffset = view.maxOffset(topic, queue);
-        long last = view.queues().positionBefore(topic, queue, maxOffset);
+        QueueEntry logged = index.inLog(queue, maxOffset - 1);
+        long last = logged == null ? view.queues().positionBefore(topic, queue, maxOffset) : logged.physicalOffset();
         return last < 0 || last <= position ? maxOffset : view.queues().searchPosition(topic, queue, position + 1);
     }
 

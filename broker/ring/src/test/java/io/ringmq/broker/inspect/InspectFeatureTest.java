@@ -55,6 +55,8 @@ import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InspectFeatureTest {
     private final TestRing ring = new TestRing();
@@ -102,6 +104,24 @@ class InspectFeatureTest {
 
     private static List<String> texts(MessageBatch found) {
         return found.messages().stream().map(message -> message.body().text()).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 1", "true, 0, 1", "false, 1, 2"})
+    void browsingAWideTopicTakesFewLookupsForEachQueue(boolean newest, long fromMs, int lookups) {
+        int queues = 100;
+        ring.createTopic("t", queues);
+        for (int queue = 0; queue < queues; queue++) {
+            send(queue, "m" + queue);
+        }
+        long start = BytesRead.total();
+        assertEquals(1, ring.view().read("t", 0, 0, 1).size());
+        long oneLookup = BytesRead.total() - start;
+
+        BrowseQuery query = new BrowseQuery("t", -1, fromMs, Long.MAX_VALUE, newest, 1, 20);
+        assertEquals(
+                List.of(newest ? "m99" : "m0"), texts(request(RequestCode.BROWSE_TOPIC, query, MessageBatch.class)));
+        assertEquals(lookups, (double) (BytesRead.total() - start) / oneLookup / queues, 0.2);
     }
 
     @Test
