@@ -49,12 +49,13 @@ public final class YieldQueue {
         });
     }
 
-    boolean isSpent() {
+    /** Returns whether the slice that all connections share is used up. */
+    public boolean isSpent() {
         return paused || chargedNanos > Inbox.SLICE_NANOS;
     }
 
     /** Counts time against a slice that all connections share. The next resumption begins a new slice. */
-    void charge(long nanos) {
+    public void charge(long nanos) {
         chargedNanos += nanos;
         if (isSpent() && waiting.isEmpty()) {
             add(() -> {});

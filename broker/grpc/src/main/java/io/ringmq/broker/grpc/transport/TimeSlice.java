@@ -7,16 +7,21 @@ import io.ringmq.remoting.transport.SharedMemoryPool;
 import io.ringmq.remoting.transport.YieldQueue;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
  * Shares an event loop fairly between connections. gRPC serves all calls in the bytes that it is given, and one read
  * may contain a thousand. This handler therefore passes on one HTTP/2 frame at a time, and stops reading from a
- * connection that has used up its time slice until its next turn. Confined to the event loop.
+ * connection that has used up its time slice until its next turn. Connections that send more than a small call also
+ * share one slice, so that a thousand of them do not take a thousand slices in one pass. Confined to the event loop.
  */
 final class TimeSlice extends ChannelDuplexHandler {
     static final long SLICE_MS = 10;
+
+    /** The bytes that a connection may send in one pass regardless of the shared slice. */
+    private static final int SMALL_READ_BYTES = 4 << 10;
 
     private static final long NO_SLICE = Long.MIN_VALUE;
 
@@ -27,6 +32,7 @@ final class TimeSlice extends ChannelDuplexHandler {
     private final Queue<ByteBuf> unread = new ArrayDeque<>(1);
     private final AtomicLong heldBytes = new AtomicLong();
     private long beganMs = NO_SLICE;
+    private long passBytes;
     private boolean hasYielded;
 
     /**
@@ -44,8 +50,19 @@ final class TimeSlice extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-        unread.add((ByteBuf) bytes);
+        ByteBuf in = (ByteBuf) bytes;
+        unread.add(in);
+        passBytes += in.readableBytes();
+        if (passBytes <= SMALL_READ_BYTES) {
+            serve(context);
+            return;
+        }
+        if (turns.isSpent()) {
+            awaitTurn(context);
+        }
+        long sinceMs = uptimeMs.getAsLong();
         serve(context);
+        turns.charge(TimeUnit.MILLISECONDS.toNanos(uptimeMs.getAsLong() - sinceMs));
     }
 
     private void serve(ChannelHandlerContext context) {
@@ -57,10 +74,16 @@ final class TimeSlice extends ChannelDuplexHandler {
                 unread.remove().release();
             }
             context.fireChannelRead(piece);
-            if (!hasYielded && uptimeMs.getAsLong() - beganMs >= SLICE_MS && turns.add(() -> resume(context))) {
-                hasYielded = true;
-                context.channel().config().setAutoRead(false);
+            if (uptimeMs.getAsLong() - beganMs >= SLICE_MS) {
+                awaitTurn(context);
             }
+        }
+    }
+
+    private void awaitTurn(ChannelHandlerContext context) {
+        if (!hasYielded && turns.add(() -> resume(context))) {
+            hasYielded = true;
+            context.channel().config().setAutoRead(false);
         }
     }
 
@@ -88,6 +111,7 @@ final class TimeSlice extends ChannelDuplexHandler {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         beganMs = NO_SLICE;
+        passBytes = 0;
         context.fireChannelReadComplete();
     }
 

@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -125,11 +126,37 @@ class TimeSliceTest {
         assertTrue(channel.config().isAutoRead());
     }
 
+    @Test
+    void connectionsThatSendMuchShareOneSliceWhichSmallCallsPass() {
+        SharedMemoryPool memory = new SharedMemoryPool(8 << 20);
+        EmbeddedChannel loop = new EmbeddedChannel();
+        YieldQueue turns = new YieldQueue(loop.eventLoop());
+        int largeBytes = 16_000;
+        for (int i = 0; i < 100; i++) {
+            install(new EmbeddedChannel(), turns, memory, 1)
+                    .writeInbound(frame(opening(), 0, 0, 1, new byte[largeBytes - 9]));
+        }
+        install(new EmbeddedChannel(), turns, memory, 1).writeInbound(frame(opening(), 0, 0, 1, new byte[1_991]));
+
+        assertEquals(2_000, pieces.get(pieces.size() - 1));
+        assertTrue(nowMs.get() <= 2 * TimeSlice.SLICE_MS, "the pass took " + nowMs + " ms");
+        Polling.until("all frames are served", () -> {
+            for (int pass = 0; pass < 100; pass++) {
+                loop.runPendingTasks();
+            }
+            return Collections.frequency(pieces, largeBytes) == 100;
+        });
+        assertEquals(0, memory.usedBytes());
+    }
+
     private EmbeddedChannel channel(SharedMemoryPool memory, long pieceMs) {
         EmbeddedChannel channel = new EmbeddedChannel();
+        return install(channel, new YieldQueue(channel.eventLoop()), memory, pieceMs);
+    }
+
+    private EmbeddedChannel install(EmbeddedChannel channel, YieldQueue turns, SharedMemoryPool memory, long pieceMs) {
         channel.pipeline()
-                .addLast(new TimeSlice(
-                        new YieldQueue(channel.eventLoop()), memory, nowMs::get, new FrameScanner(() -> {})))
+                .addLast(new TimeSlice(turns, memory, nowMs::get, new FrameScanner(() -> {})))
                 .addLast(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext context, Object piece) {
