@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The queue of one event loop's connections that have used up their time slice, each at most once. One of them resumes
- * in each pass, so other connections wait for only one slice, however many are busy. Confined to the loop.
+ * in each pass, or as many as fit into the shared slice, so other connections wait for only one slice, however many are
+ * busy. Confined to the loop.
  */
 public final class YieldQueue {
     /** A large frame that takes longer than this makes the next ones wait for as long again, up to the maximum. */
@@ -23,6 +24,7 @@ public final class YieldQueue {
 
     private boolean paused;
     private boolean scheduled;
+    private boolean resumesNext;
     private long chargedNanos;
 
     public YieldQueue(EventLoop loop) {
@@ -36,6 +38,14 @@ public final class YieldQueue {
         }
         waiting.add(resume);
         return true;
+    }
+
+    /** Like {@link #add}, for a task that {@linkplain #charge charges} its time and leaves the rest to the next. */
+    public boolean addShared(Runnable resume) {
+        return add(() -> {
+            resume.run();
+            resumesNext = chargedNanos <= Inbox.SLICE_NANOS;
+        });
     }
 
     /** Like {@link #add}, for a connection that resumes with a large frame. */
@@ -58,7 +68,7 @@ public final class YieldQueue {
     public void charge(long nanos) {
         chargedNanos += nanos;
         if (isSpent() && waiting.isEmpty()) {
-            add(() -> {});
+            addShared(() -> {});
         }
         if (nanos > SLOW_FRAME_NANOS && !paused && !loop.isShuttingDown()) {
             // A small request needs several passes, and would otherwise wait for a slow frame in each of them.
@@ -96,7 +106,10 @@ public final class YieldQueue {
     private void resumeFirst() {
         chargedNanos = 0;
         try {
-            waiting.remove().run();
+            do {
+                resumesNext = false;
+                waiting.remove().run();
+            } while (resumesNext && !waiting.isEmpty());
         } finally {
             scheduled = false;
             if (!waiting.isEmpty()) {

@@ -57,11 +57,15 @@ final class TimeSlice extends ChannelDuplexHandler {
             serve(context);
             return;
         }
-        if (turns.isSpent()) {
-            awaitTurn(context);
+        if (!hasYielded && turns.isSpent() && turns.addShared(() -> charged(() -> resume(context)))) {
+            pauseReading(context);
         }
+        charged(() -> serve(context));
+    }
+
+    private void charged(Runnable work) {
         long sinceMs = uptimeMs.getAsLong();
-        serve(context);
+        work.run();
         turns.charge(TimeUnit.MILLISECONDS.toNanos(uptimeMs.getAsLong() - sinceMs));
     }
 
@@ -74,17 +78,15 @@ final class TimeSlice extends ChannelDuplexHandler {
                 unread.remove().release();
             }
             context.fireChannelRead(piece);
-            if (uptimeMs.getAsLong() - beganMs >= SLICE_MS) {
-                awaitTurn(context);
+            if (!hasYielded && uptimeMs.getAsLong() - beganMs >= SLICE_MS && turns.add(() -> resume(context))) {
+                pauseReading(context);
             }
         }
     }
 
-    private void awaitTurn(ChannelHandlerContext context) {
-        if (!hasYielded && turns.add(() -> resume(context))) {
-            hasYielded = true;
-            context.channel().config().setAutoRead(false);
-        }
+    private void pauseReading(ChannelHandlerContext context) {
+        hasYielded = true;
+        context.channel().config().setAutoRead(false);
     }
 
     private boolean reserveUnread() {

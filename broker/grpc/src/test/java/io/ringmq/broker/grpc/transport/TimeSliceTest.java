@@ -149,6 +149,25 @@ class TimeSliceTest {
         assertEquals(0, memory.usedBytes());
     }
 
+    @Test
+    void waitingConnectionsUseTheWholeSharedSliceAndAreNotOvertaken() {
+        SharedMemoryPool memory = new SharedMemoryPool(8 << 20);
+        EmbeddedChannel loop = new EmbeddedChannel();
+        YieldQueue turns = new YieldQueue(loop.eventLoop());
+        List<Integer> sent = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            // The first pass has 30 connections, and each later one a newcomer.
+            if (i >= 30) {
+                loop.runScheduledPendingTasks();
+            }
+            sent.add(10_000 + i);
+            install(new EmbeddedChannel(), turns, memory, 1)
+                    .writeInbound(frame(opening(), 0, 0, 1, new byte[10_000 + i - 9]));
+        }
+
+        assertEquals(sent, pieces.stream().filter(bytes -> bytes >= 10_000).toList());
+    }
+
     private EmbeddedChannel channel(SharedMemoryPool memory, long pieceMs) {
         EmbeddedChannel channel = new EmbeddedChannel();
         return install(channel, new YieldQueue(channel.eventLoop()), memory, pieceMs);
