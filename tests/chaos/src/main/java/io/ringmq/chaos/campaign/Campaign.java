@@ -54,6 +54,9 @@ public final class Campaign {
     private static final int MIN_PAUSE_MS = 1_000;
     private static final int MAX_PAUSE_MS = 3_000;
 
+    /** Processes that have just started are slow, so a pause alone may leave a fault little to lose. */
+    private static final int SENDS_BEFORE_FAULT = 500;
+
     private final CampaignOptions options;
     private final Distribution distribution;
     private final Await await;
@@ -189,7 +192,12 @@ public final class Campaign {
         Random pauses = new Random(options.seed());
         Instant end = await.clock().instant().plus(options.atMost());
         while (incidents.size() < options.maxFaults() && await.clock().instant().isBefore(end)) {
+            long wanted = workload.acknowledged() + (isGreedy() ? 0 : SENDS_BEFORE_FAULT);
             await.pause(Duration.ofMillis(pauses.nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS)));
+            await.until(
+                    SENDS_BEFORE_FAULT + " more sends are acknowledged",
+                    SERVICE_TIMEOUT,
+                    () -> workload.acknowledged() >= wanted);
             Incident incident = inject(plan.next(), workload, arena);
             incidents.add(incident);
             progress.accept("  serves again " + incident.returnMs() + " ms later; longest gap " + incident.gapMs()
