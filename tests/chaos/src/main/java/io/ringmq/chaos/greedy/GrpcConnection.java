@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -190,7 +191,10 @@ final class GrpcConnection implements AutoCloseable {
 
     private static CallResult result(List<Message> responses, io.grpc.Status end) {
         if (responses.isEmpty()) {
-            return new CallResult(Code.CODE_UNSPECIFIED, end.getCode() + " " + end.getDescription(), List.of());
+            // gRPC reports a closed connection as UNAVAILABLE, but as UNKNOWN if a write notices it first.
+            io.grpc.Status.Code code =
+                    end.getCause() instanceof ClosedChannelException ? io.grpc.Status.Code.UNAVAILABLE : end.getCode();
+            return new CallResult(Code.CODE_UNSPECIFIED, code + " " + end.getDescription(), List.of());
         }
         Message first = responses.get(0);
         Status status = (Status) first.getField(first.getDescriptorForType().findFieldByName("status"));
