@@ -24,6 +24,7 @@ final class ConnectionMemory {
     private final long partialFrameBytesPerLoop;
     private final Map<EventLoop, PartialFramePool> partialFrames = new ConcurrentHashMap<>();
     private final Map<EventLoop, YieldQueue> yielded = new ConcurrentHashMap<>();
+    private final Map<EventLoop, YieldQueue> yieldedForwarders = new ConcurrentHashMap<>();
     private final AtomicLongArray limitCounters = new AtomicLongArray(ServerLimit.values().length);
 
     private ConnectionMemory(SharedMemoryPool requests, EventLoops loops) {
@@ -72,6 +73,14 @@ final class ConnectionMemory {
 
     YieldQueue yieldedOn(EventLoop loop) {
         return yielded.computeIfAbsent(loop, YieldQueue::new);
+    }
+
+    /**
+     * Returns the queue for the connections on which other nodes forward small requests. Each carries the requests of
+     * many clients, which must not all wait for a round of the busy connections.
+     */
+    YieldQueue yieldedForwardersOn(EventLoop loop) {
+        return yieldedForwarders.computeIfAbsent(loop, YieldQueue::new);
     }
 
     @SuppressWarnings("EnumOrdinal")

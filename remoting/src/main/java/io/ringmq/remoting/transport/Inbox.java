@@ -79,6 +79,7 @@ final class Inbox implements PartialFramePool.Holder {
     private boolean yielded;
     private boolean shedding;
     private boolean windowFull;
+    private boolean forwardsSmallRequests;
 
     /** The bytes that the incomplete frame has reserved in the server's request pool. */
     private long reservedBytes;
@@ -129,7 +130,9 @@ final class Inbox implements PartialFramePool.Holder {
         if (limits.client() || sliceBeganNanos == NO_SLICE || shedding) {
             sliceBeganNanos = nowNanos;
         } else if (nowNanos - sliceBeganNanos > (unread.isEmpty() ? SLICE_NANOS : 2 * SLICE_NANOS)) {
-            yielded = yielded || yieldQueue().add(this::resume);
+            YieldQueue queue =
+                    forwardsSmallRequests ? context.memory().yieldedForwardersOn(channel.eventLoop()) : yieldQueue();
+            yielded = yielded || queue.add(this::resume);
         }
     }
 
@@ -253,6 +256,7 @@ final class Inbox implements PartialFramePool.Holder {
         requests.add(cost);
         portBytes.addAndGet(cost);
         releaseFrame();
+        forwardsSmallRequests = isForwarded(command) && !RequestSpec.isBulky(command);
         long nowNanos = connection.nowNanos();
         context.dispatcher()
                 .dispatch(new PendingReply(connection, command, cost, enterWindow(command, cost, nowNanos)));
@@ -272,6 +276,10 @@ final class Inbox implements PartialFramePool.Holder {
         }
         window.onRequest(cost);
         return nowNanos;
+    }
+
+    private static boolean isForwarded(Command request) {
+        return LeaderFields.isRelayed(request) || request.fields().containsKey(Origin.FIELD);
     }
 
     /** Estimates the heap size of a request. The header counts twice: in the frame, and as strings. */

@@ -46,6 +46,8 @@ class FloodsTest {
                     RequestCode.SEND_BATCH_MESSAGE,
                     Cost.EVENT_LOOP,
                     (request, responder) -> held.add(() -> succeed(request, responder)))
+            .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
+            .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
             .on(CALL_BACK, Cost.EVENT_LOOP, FloodsTest::callBack)
             .build();
@@ -163,6 +165,20 @@ class FloodsTest {
 
     @Test
     void cheapLargeRequestsDoNotWaitForARoundOfAllBusyConnections() {
+        assertServedDuringAFlood(request(ECHO).withBody(new byte[Inbox.SMALL_FRAME_BYTES]), 40);
+    }
+
+    @Test
+    void forwardedSendsDoNotWaitForARoundOfAllBusyConnections() {
+        assertServedDuringAFlood(LeaderFields.relayedSend(request(RequestCode.SEND_MESSAGE), "127.0.0.1:1"), 300);
+    }
+
+    @Test
+    void forwardedAcknowledgementsDoNotWaitForARoundOfAllBusyConnections() {
+        assertServedDuringAFlood(Origin.of(null, "127.0.0.1:1").stamp(request(RequestCode.ACK_MESSAGE)), 300);
+    }
+
+    private void assertServedDuringAFlood(Command request, int times) {
         List<RemotingClient> busy = IntStream.range(0, 8)
                 .mapToObj(i -> new RemotingClient(ClientOptions.defaults(), handlers, clientLoops))
                 .toList();
@@ -173,12 +189,11 @@ class FloodsTest {
                             IntStream.range(0, 150).mapToObj(i -> each.invoke(address, request(SLOW), TIMEOUT_MS)))
                     .toList();
             slow.get(0).join();
-            Command large = request(ECHO).withBody(new byte[Inbox.SMALL_FRAME_BYTES]);
-            IntStream.range(0, 40)
-                    .mapToObj(i -> client.invoke(address, large, TIMEOUT_MS))
+            IntStream.range(0, times)
+                    .mapToObj(i -> client.invoke(address, request, TIMEOUT_MS))
                     .toList()
                     .forEach(CompletableFuture::join);
-            assertTrue(slowlyServed.get() < slow.size(), "the large requests waited for the end of the flood");
+            assertTrue(slowlyServed.get() < slow.size(), "the requests waited for the end of the flood");
         } finally {
             busy.forEach(RemotingClient::close);
         }
