@@ -82,6 +82,7 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private void route(Command request, PendingReply reply) {
+        reply.connection().inbox().onAdmitted(request);
         HandlerTable.Entry entry = handlers.find(request.code());
         if (entry == null) {
             refuse(

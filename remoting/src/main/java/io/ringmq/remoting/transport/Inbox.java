@@ -79,7 +79,6 @@ final class Inbox implements PartialFramePool.Holder {
     private boolean yielded;
     private boolean shedding;
     private boolean windowFull;
-    private boolean forwardsSmallRequests;
 
     /** The bytes that the incomplete frame has reserved in the server's request pool. */
     private long reservedBytes;
@@ -93,6 +92,7 @@ final class Inbox implements PartialFramePool.Holder {
     private boolean decoding;
     private boolean closed;
     private @Nullable Future<?> timer;
+    private volatile boolean forwardsSmallRequests;
 
     Inbox(ChannelConnection connection, Channel channel, ConnectionContext context) {
         this.connection = connection;
@@ -133,6 +133,13 @@ final class Inbox implements PartialFramePool.Holder {
             YieldQueue queue =
                     forwardsSmallRequests ? context.memory().yieldedForwardersOn(channel.eventLoop()) : yieldQueue();
             yielded = yielded || queue.add(this::resume);
+        }
+    }
+
+    /** Recognizes another node's connection by a request that has passed the gate. May be called from any thread. */
+    void onAdmitted(Command request) {
+        if (!forwardsSmallRequests && Origin.isForwarded(request) && !RequestSpec.isBulky(request)) {
+            forwardsSmallRequests = true;
         }
     }
 
@@ -256,7 +263,6 @@ final class Inbox implements PartialFramePool.Holder {
         requests.add(cost);
         portBytes.addAndGet(cost);
         releaseFrame();
-        forwardsSmallRequests = isForwarded(command) && !RequestSpec.isBulky(command);
         long nowNanos = connection.nowNanos();
         context.dispatcher()
                 .dispatch(new PendingReply(connection, command, cost, enterWindow(command, cost, nowNanos)));
@@ -276,10 +282,6 @@ final class Inbox implements PartialFramePool.Holder {
         }
         window.onRequest(cost);
         return nowNanos;
-    }
-
-    private static boolean isForwarded(Command request) {
-        return LeaderFields.isRelayed(request) || request.fields().containsKey(Origin.FIELD);
     }
 
     /** Estimates the heap size of a request. The header counts twice: in the frame, and as strings. */

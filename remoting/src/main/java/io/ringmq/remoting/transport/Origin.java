@@ -1,7 +1,9 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,12 @@ public record Origin(String client, String connection) {
         return of(
                 request.fields().get(Credentials.ACCESS_KEY),
                 forwardedFor == null ? connection.remoteAddress() : forwardedFor);
+    }
+
+    /** Returns whether a node has forwarded a request. A gate lets clients mark their offset commits as relayed. */
+    static boolean isForwarded(Command request) {
+        return request.fields().containsKey(FIELD)
+                || (LeaderFields.isRelayed(request) && request.code() != RequestCode.UPDATE_CONSUMER_OFFSET);
     }
 
     /** Returns the request with this origin added, for forwarding. */

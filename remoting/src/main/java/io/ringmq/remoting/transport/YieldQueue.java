@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The queue of one event loop's connections that have used up their time slice, each at most once. One of them resumes
- * in each pass, or as many as fit into the shared slice, so other connections wait for only one slice, however many are
- * busy. Confined to the loop.
+ * in each pass, or as many as fit into the shared slice, so other connections wait for only one slice of this queue,
+ * however many are busy. Confined to the loop.
  */
 public final class YieldQueue {
     /** A large frame that takes longer than this makes the next ones wait for as long again, up to the maximum. */

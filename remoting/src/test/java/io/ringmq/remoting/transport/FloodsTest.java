@@ -46,8 +46,8 @@ class FloodsTest {
                     RequestCode.SEND_BATCH_MESSAGE,
                     Cost.EVENT_LOOP,
                     (request, responder) -> held.add(() -> succeed(request, responder)))
-            .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
-            .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
+            .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
+            .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
             .on(CALL_BACK, Cost.EVENT_LOOP, FloodsTest::callBack)
             .build();
@@ -168,14 +168,14 @@ class FloodsTest {
         assertServedDuringAFlood(request(ECHO).withBody(new byte[Inbox.SMALL_FRAME_BYTES]), 40);
     }
 
-    @Test
-    void forwardedSendsDoNotWaitForARoundOfAllBusyConnections() {
-        assertServedDuringAFlood(LeaderFields.relayedSend(request(RequestCode.SEND_MESSAGE), "127.0.0.1:1"), 300);
-    }
-
-    @Test
-    void forwardedAcknowledgementsDoNotWaitForARoundOfAllBusyConnections() {
-        assertServedDuringAFlood(Origin.of(null, "127.0.0.1:1").stamp(request(RequestCode.ACK_MESSAGE)), 300);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowersConnectionDoesNotWaitForARoundOfAllBusyConnections(boolean isSend) {
+        Command forwarded = isSend
+                ? LeaderFields.relayedSend(request(RequestCode.SEND_MESSAGE), "127.0.0.1:1")
+                : Origin.of(null, "127.0.0.1:1").stamp(request(RequestCode.ACK_MESSAGE));
+        client.invoke(address, forwarded, TIMEOUT_MS).join();
+        assertServedDuringAFlood(request(SLOW), 300);
     }
 
     private void assertServedDuringAFlood(Command request, int times) {
@@ -193,7 +193,7 @@ class FloodsTest {
                     .mapToObj(i -> client.invoke(address, request, TIMEOUT_MS))
                     .toList()
                     .forEach(CompletableFuture::join);
-            assertTrue(slowlyServed.get() < slow.size(), "the requests waited for the end of the flood");
+            assertTrue(slowlyServed.get() < slow.size(), "the requests waited for most of the flood");
         } finally {
             busy.forEach(RemotingClient::close);
         }
