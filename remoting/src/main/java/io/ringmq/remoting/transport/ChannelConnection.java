@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     private final Inbox inbox;
     private final LongPollMemory longPolls;
     private final Outbox outbox;
+    private final AtomicInteger queuedSends = new AtomicInteger();
 
     private volatile ConnectionQuotas.@Nullable Anonymous anonymous;
     private @Nullable Runnable onFirstFrame;
@@ -204,7 +206,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         if (cost == Outbox.NO_MEMORY) {
             calls.releasePermit();
             future.completeExceptionally(new InFlightLimitException(sendBufferFullMessage()));
-        } else if (!onLoop(() -> start(request, cost, timeouts, future))) {
+        } else if (!sendInOrder(() -> start(request, cost, timeouts, future))) {
             calls.releasePermit();
             future.completeExceptionally(closedException());
         }
@@ -218,12 +220,25 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
             context.log().warn("Dropping request code " + request.code() + ": " + sendBufferFullMessage());
             return;
         }
-        onLoop(() -> {
+        sendInOrder(() -> {
             try {
                 outbox.write(request.oneway(), null, cost);
             } catch (CommandException e) {
                 LOG.error("Cannot send request code {} to {}", request.code(), remoteAddress, e);
             }
+        });
+    }
+
+    /** Like {@link #onLoop}, but a request from the loop does not overtake those that other threads have queued. */
+    private boolean sendInOrder(Runnable send) {
+        if (loop.inEventLoop() && queuedSends.get() == 0) {
+            send.run();
+            return true;
+        }
+        queuedSends.incrementAndGet();
+        return executeLater(() -> {
+            queuedSends.decrementAndGet();
+            send.run();
         });
     }
 
