@@ -17,10 +17,12 @@ import io.ringmq.remoting.protocol.HeaderReader;
 import io.ringmq.remoting.protocol.InFlightLimitException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.FairWindow;
 import io.ringmq.remoting.transport.ForwardingPolicy;
 import io.ringmq.remoting.transport.RequestSpec;
 import io.ringmq.remoting.transport.RequestSpec.Trait;
 import io.ringmq.remoting.transport.Timeouts;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ final class Attempt implements Runnable {
      */
     private static final long MAX_TRANSFER_MS = 60_000;
 
+    private static final String WINDOW_FULL = "[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while: this"
+            + " request waited too long behind others of its client and was not forwarded to the leader; send again";
+
     private final LeaderForwarder forwarder;
     private final Call call;
     private final Command request;
@@ -55,6 +60,10 @@ final class Attempt implements Runnable {
     private Runnable releaseWindow = () -> {};
     private long deadlineMs;
     private long onewayDeadlineMs = Long.MAX_VALUE;
+    /** The total time spent waiting for the client's window of requests. It extends the deadline. */
+    private long waitedMs;
+    /** True if a quota has refused this one-way request. */
+    private boolean isThrottled;
     /** True if a leader may have executed the request. */
     private boolean outcomeUnknown;
     /** True if the leader was asked to hold the request for less time than the client requested. */
@@ -114,22 +123,16 @@ final class Attempt implements Runnable {
                 release -> {
                     releaseWindow = release;
                     deadlineMs = forwarder.nowMs() + Math.min(remainingMs, call.remainingMs());
-                    try {
-                        run();
-                    } catch (RuntimeException e) {
-                        LOG.error("Cannot forward a send of {}", call.client().hostAndPort(), e);
-                        outcomeUnknown = true;
-                        refuse(ResponseCode.SYSTEM_ERROR, "cannot forward this send: " + e);
-                    }
+                    run();
                 },
-                this::refuseWaiting);
+                () -> refuseWaiting(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT)));
     }
 
-    private void refuseWaiting() {
+    private void refuseWaiting(Command busy) {
         if (forwarder.leader.address() == null) {
             refuse(ResponseCode.SERVICE_NOT_AVAILABLE, "has no leader");
         } else {
-            finish(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT));
+            finish(busy);
         }
     }
 
@@ -150,19 +153,64 @@ final class Attempt implements Runnable {
 
     @Override
     public void run() {
-        String address = forwarder.leader.address();
         long remainingMs = deadlineMs - forwarder.nowMs();
         if (remainingMs <= 0 || (holdMs > 0 && !call.client().isOpen())) {
             refuse(ResponseCode.SERVICE_NOT_AVAILABLE, "had no leader for " + timeoutMs + " ms");
-        } else if (address == null) {
-            retryLater();
+        } else if (spec.holdField() != null || isThrottled) {
+            invoke(remainingMs, () -> {});
         } else {
-            long totalMs = Math.max(remainingMs, Math.min(call.remainingMs(), remainingMs + MAX_TRANSFER_MS));
-            forwarder
-                    .peers
-                    .invoke(address, forwardedRequest(remainingMs), new Timeouts(remainingMs, totalMs))
-                    .whenComplete(this::onCompletion);
+            invokeInTurn(remainingMs);
         }
+    }
+
+    /**
+     * Waits in the client's window, because the leader reads the requests of all clients in the order in which they
+     * were forwarded. A one-way request is never refused here, since nobody would send it again.
+     */
+    private void invokeInTurn(long remainingMs) {
+        long queuedMs = forwarder.nowMs();
+        long maxWaitMs = request.isOneway() ? FairWindow.MAX_WAIT_MS : Math.min(timeoutMs, call.remainingMs() / 2);
+        forwarder.calls.submit(ClientWorkers.originOf(call), 1, maxWaitMs - waitedMs, (timedOut, release) -> {
+            long nowMs = forwarder.nowMs();
+            waitedMs += nowMs - queuedMs;
+            deadlineMs = nowMs + Math.min(remainingMs, call.remainingMs());
+            if (!timedOut) {
+                invoke(deadlineMs - nowMs, release);
+                return 0;
+            }
+            release.run();
+            if (request.isOneway()) {
+                invoke(remainingMs, () -> {});
+            } else {
+                refuseWaiting(request.reply(ResponseCode.SYSTEM_BUSY, WINDOW_FULL));
+            }
+            return 0;
+        });
+    }
+
+    private void invoke(long remainingMs, Runnable release) {
+        String address = forwarder.leader.address();
+        if (address == null) {
+            release.run();
+            retryLater();
+            return;
+        }
+        long totalMs = Math.max(remainingMs, Math.min(call.remainingMs(), remainingMs + MAX_TRANSFER_MS));
+        CompletableFuture<Command> pending;
+        try {
+            pending =
+                    forwarder.peers.invoke(address, forwardedRequest(remainingMs), new Timeouts(remainingMs, totalMs));
+        } catch (RuntimeException e) {
+            LOG.error("Cannot forward a request of {}", call.client().hostAndPort(), e);
+            release.run();
+            outcomeUnknown = true;
+            refuse(ResponseCode.SYSTEM_ERROR, "cannot forward this request: " + e);
+            return;
+        }
+        pending.whenComplete((response, failure) -> {
+            release.run();
+            onCompletion(response, failure);
+        });
     }
 
     private Command forwardedRequest(long remainingMs) {
@@ -193,6 +241,7 @@ final class Attempt implements Runnable {
         } else if (response != null && repeatsOneway(response)) {
             if (response.fields().containsKey(LeaderFields.OVER_QUOTA)) {
                 // A quota can take minutes, and must not hold up the client's other topics.
+                isThrottled = true;
                 leaveWindow();
             }
             deadlineMs = forwarder.nowMs() + timeoutMs;

@@ -12,7 +12,9 @@ import io.ringmq.broker.time.Timer;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.ClientWindows;
 import io.ringmq.remoting.transport.Connection;
+import io.ringmq.remoting.transport.FairWindow;
 import io.ringmq.remoting.transport.ForwardingPolicy;
 import io.ringmq.remoting.transport.Origin;
 import io.ringmq.remoting.transport.RequestHandler;
@@ -51,6 +53,9 @@ public final class LeaderForwarder {
     final Peers peers;
     final Timer timer;
     final ForwardedBatches batches;
+    /** Counts the calls in flight to the leader, except long polls. */
+    final ClientWindows calls;
+
     private final Clock clock;
     private final Supplier<@Nullable Refusal> notLeading;
 
@@ -60,6 +65,7 @@ public final class LeaderForwarder {
      * @param clock measures timeouts
      * @param notLeading see {@link Proposals#notLeading}
      * @param batchWindow the number of messages in one client's forwarded batches at which further batches wait
+     * @param callWindow the number of one client's requests in flight to the leader at which further requests wait
      */
     public LeaderForwarder(
             RingLeader leader,
@@ -67,13 +73,20 @@ public final class LeaderForwarder {
             Clock clock,
             Timer timer,
             Supplier<@Nullable Refusal> notLeading,
-            int batchWindow) {
+            int batchWindow,
+            int callWindow) {
         this.leader = leader;
         this.peers = peers;
         this.clock = clock;
         this.timer = timer;
         this.notLeading = notLeading;
-        batches = new ForwardedBatches(batchWindow, clock, timer);
+        batches = new ForwardedBatches(newWindows(batchWindow, clock, timer));
+        calls = newWindows(callWindow, clock, timer);
+    }
+
+    private static ClientWindows newWindows(int maxCost, Clock clock, Timer timer) {
+        return new ClientWindows(() -> new FairWindow(
+                maxCost, clock::millis, timer.delayedBy(0), timer.delayedBy(FairWindow.CHECK_INTERVAL_MS)));
     }
 
     /** Wraps the local handler of a code, so that its requests are forwarded as the code's row says. */

@@ -13,10 +13,13 @@ import java.util.Map;
  * @param maxBatchMessages the maximum number of messages in a batch
  * @param maxDelayMs the longest delay of a timed message
  * @param batchWindow the number of messages in flight in batches at which further batches wait
+ * @param forwardWindow the number of requests that a follower has in flight to the leader for one client
  */
-public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs, int batchWindow) {
+public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs, int batchWindow, int forwardWindow) {
     /** Allows two of the largest batches, so that one is replicated while the other is applied. */
     private static final int BATCH_WINDOW = 16_384;
+
+    private static final int FORWARD_WINDOW = 1_024;
 
     /** The largest body that a leader of release 0.1.0 can redeliver. */
     private static final int FIRST_LEVEL_BYTES = 4 << 20;
@@ -28,7 +31,7 @@ public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
     public SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs) {
-        this(maxBodyBytes, maxBatchMessages, maxDelayMs, BATCH_WINDOW);
+        this(maxBodyBytes, maxBatchMessages, maxDelayMs, BATCH_WINDOW, FORWARD_WINDOW);
     }
 
     /** Returns these limits, with the body size reduced to what the ring can handle at every later stage. */
@@ -37,7 +40,7 @@ public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs
         supported = featureLevel < FeatureLevel.LEVEL_2 ? Math.min(supported, FIRST_LEVEL_BYTES) : supported;
         return maxBodyBytes <= supported
                 ? this
-                : new SendLimits((int) supported, maxBatchMessages, maxDelayMs, batchWindow);
+                : new SendLimits((int) supported, maxBatchMessages, maxDelayMs, batchWindow, forwardWindow);
     }
 
     /** Returns these limits with the ring's changed settings applied; see {@link LiveKey}. */
@@ -48,7 +51,8 @@ public record SendLimits(int maxBodyBytes, int maxBatchMessages, long maxDelayMs
                         LiveKey.MAX_MESSAGE_BYTES.effectiveValue(changes, maxBodyBytes),
                         maxBatchMessages,
                         maxDelayMs,
-                        batchWindow);
+                        batchWindow,
+                        forwardWindow);
     }
 
     /**

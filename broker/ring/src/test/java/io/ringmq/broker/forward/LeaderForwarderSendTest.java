@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderForwarderSendTest {
     private static final long TIMEOUT_MS = 2_500;
+    private static final int CALL_WINDOW = 8;
 
     private record Passed(String address, Command request, CompletableFuture<Command> response) {}
 
@@ -42,7 +43,8 @@ class LeaderForwarderSendTest {
     private final Reply reply = new Reply(new FakeConnection(5_000));
     private final AtLeader leader = new AtLeader("10.0.0.1:10911");
     private @Nullable Command directResponse;
-    private final RequestHandler forwarder = new LeaderForwarder(leader, this::pass, timer, timer, () -> null, 1)
+    private final RequestHandler forwarder = new LeaderForwarder(
+                    leader, this::pass, timer, timer, () -> null, 1, CALL_WINDOW)
             .forward(RequestCode.SEND_MESSAGE_V2, this::serve);
 
     private static final class AtLeader implements RingLeader {
@@ -348,6 +350,74 @@ class LeaderForwarderSendTest {
         respond(0, RefusalCodec.toResponse(passed.get(0).request(), BatchWindow.TIMED_OUT));
         timer.advance(LeaderForwarder.RETRY_MS);
         assertEquals(List.of("unheard", "unheard"), forwardedNames());
+    }
+
+    private void fillCallWindow() {
+        for (int i = 0; i < CALL_WINDOW; i++) {
+            submit(sendTo("flood"));
+        }
+    }
+
+    private List<String> forwardedAfterFlood() {
+        return forwardedNames().subList(CALL_WINDOW, passed.size());
+    }
+
+    @Test
+    void aFloodOfSmallRequestsWaitsInOrderAndOtherClientsAndConnectionsOvertakeIt() {
+        fillCallWindow();
+        List.of("a", "b", "c").forEach(name -> submit(sendTo(name)));
+        forwarder.handle(sendTo("other connection"), new Reply(new FakeConnection(5_001)));
+        submit(sendTo("other client").withField(Credentials.ACCESS_KEY, "other"));
+        assertEquals(List.of("other client"), forwardedAfterFlood());
+        for (int i = 0; i < 4; i++) {
+            acknowledge(i);
+        }
+        assertEquals(List.of("other client", "a", "other connection", "b", "c"), forwardedAfterFlood());
+    }
+
+    @Test
+    void aRequestThatWaitsTooLongIsRefusedUnlessItIsOneWay() {
+        fillCallWindow();
+        Reply late = submit(sendTo("late"));
+        submit(sendTo("one-way").oneway());
+        timer.advance(TIMEOUT_MS + FairWindow.CHECK_INTERVAL_MS);
+        late.response(ResponseCode.SYSTEM_BUSY);
+        assertEquals(List.of(), forwardedAfterFlood());
+        timer.advance(FairWindow.MAX_WAIT_MS);
+        assertEquals(List.of("one-way"), forwardedAfterFlood());
+    }
+
+    @Test
+    void aOneWaySendThatHasWaitedForItsTurnStillSurvivesAnElection() {
+        fillCallWindow();
+        submit(sendTo("waiting").oneway());
+        timer.advance(2 * TIMEOUT_MS);
+        leader.address = null;
+        acknowledge(0);
+        leader.address = "10.0.0.2:10911";
+        timer.advance(LeaderForwarder.RETRY_MS);
+        assertEquals("10.0.0.2:10911", passed.get(CALL_WINDOW).address());
+    }
+
+    @Test
+    void requestsThatWaitForALeaderDoNotOccupyTheWindow() {
+        leader.address = null;
+        fillCallWindow();
+        Reply last = submit(sendTo("last"));
+        timer.advance(TIMEOUT_MS + LeaderForwarder.RETRY_MS);
+        last.response(ResponseCode.SERVICE_NOT_AVAILABLE);
+    }
+
+    @Test
+    void oneWaySendsThatWaitForAQuotaDoNotOccupyTheWindow() {
+        for (int i = 0; i < CALL_WINDOW; i++) {
+            submit(sendTo("throttled").oneway());
+            Command refusal = passed.get(i).request().reply(ResponseCode.SERVICE_NOT_AVAILABLE, "");
+            respond(i, refusal.withField(LeaderFields.OVER_QUOTA, "true"));
+        }
+        timer.advance(LeaderForwarder.RETRY_MS);
+        submit(sendTo("free"));
+        assertEquals(2 * CALL_WINDOW, forwardedNames().indexOf("free"));
     }
 
     private void respond(int index, Command command) {

@@ -40,7 +40,8 @@ class LeaderForwarderTest {
     private boolean here;
     private boolean oneAddress;
     private @Nullable String address = "10.0.0.1:10911";
-    private final RequestHandler handler = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+    private final RequestHandler handler = new LeaderForwarder(
+                    new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
             .forward(
                     RequestCode.LOCK_BATCH_MQ,
                     (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -146,7 +147,7 @@ class LeaderForwarderTest {
     @Test
     void aCommitWithAnUnknownOutcomeIsNotRetriedBehindOneAddress() {
         oneAddress = true;
-        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
                 .forwardNow(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, Map.of()), reply);
         passed.get(0).response().completeExceptionally(new ConnectionClosedException("gone"));
         timer.advance(LeaderForwarder.RETRY_MS);
@@ -163,7 +164,7 @@ class LeaderForwarderTest {
 
     @Test
     void aFailFastRequestIsForwardedWhileALeaderIsKnown() {
-        RequestHandler changes = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+        RequestHandler changes = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
                 .forward(
                         RequestCode.OPEN_PRODUCER,
                         (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -181,7 +182,7 @@ class LeaderForwarderTest {
     @Test
     void aPopSurvivesALeaderThatFreezesAndOneThatDies() {
         InFlightLeaderCalls calls = new InFlightLeaderCalls(new Leader(), this::pass, timer::millis, timer);
-        new LeaderForwarder(new Leader(), calls, timer, timer, this::refusal, 1)
+        new LeaderForwarder(new Leader(), calls, timer, timer, this::refusal, 1, 100)
                 .forward(RequestCode.POP_MESSAGE, (request, responder) -> fail())
                 .handle(Command.request(RequestCode.POP_MESSAGE, Map.of("pollTime", "15000")), reply);
         assertEquals(15_000 + 2_500, passed.get(0).timeoutMs());
@@ -206,7 +207,7 @@ class LeaderForwarderTest {
 
     @Test
     void aPopStopsWaitingAtTheLeaderWhenItsClientDisconnects() {
-        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
                 .forwardNow(Command.request(RequestCode.POP_MESSAGE, Map.of("pollTime", "15000")), reply);
         assertEquals("1000", passed.get(0).request().fields().get("pollTime"));
         reply.connection().close();
@@ -259,7 +260,7 @@ class LeaderForwarderTest {
     void aReadThatWasForwardedToAFormerLeaderIsRefused() {
         oneAddress = true;
         for (int code : List.of(RequestCode.GET_MAX_OFFSET, RequestCode.QUERY_MESSAGE, RequestCode.GET_CONSUME_STATS)) {
-            RequestHandler read = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+            RequestHandler read = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
                     .forward(
                             code,
                             (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -278,7 +279,7 @@ class LeaderForwarderTest {
 
     @Test
     void statisticsComeFromTheLeaderWhileOneIsKnown() {
-        RequestHandler statistics = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1)
+        RequestHandler statistics = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
                 .forward(
                         RequestCode.GET_TOPIC_STATS_INFO,
                         (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));

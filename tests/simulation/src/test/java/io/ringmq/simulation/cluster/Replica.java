@@ -327,7 +327,7 @@ public final class Replica {
                         cluster.settings.oneAddress ? owner.name + ":10911" : null),
                 new AutoCreation(false, 8, true),
                 DelayLevels.standard(),
-                new SendLimits(64 << 10, 1_000, 3_600_000, /* batchWindow= */ 4),
+                new SendLimits(64 << 10, 1_000, 3_600_000, /* batchWindow= */ 4, /* forwardWindow= */ 4),
                 PullLimits.defaults(),
                 new Zones(node.name, List.of()),
                 new OffsetCommits.Bounds(100, 1_000),
