@@ -52,9 +52,15 @@ final class IndexRecord {
 
     /** Returns the messages of a record whose first message has the queue offset {@code baseOffset}. */
     static List<QueueEntry> decode(long baseOffset, byte[] record) {
+        return decode(baseOffset, record, Integer.MAX_VALUE);
+    }
+
+    /** Decodes at most the given number of messages from the start of a record. */
+    static List<QueueEntry> decode(long baseOffset, byte[] record, long maxMessages) {
         ByteBuffer in = ByteBuffer.wrap(record);
         try {
-            int count = count(in);
+            int total = count(in);
+            int count = (int) Math.min(total, maxMessages);
             List<QueueEntry> entries = new ArrayList<>(count);
             long end = 0;
             long timestampMs = 0;
@@ -66,7 +72,7 @@ final class IndexRecord {
                 end = physicalOffset + sizeBytes;
                 entries.add(new QueueEntry(baseOffset + i, physicalOffset, sizeBytes, tagHash, timestampMs));
             }
-            if (in.hasRemaining()) {
+            if (count == total && in.hasRemaining()) {
                 throw new StateStoreException("queue index record has " + in.remaining() + " bytes too many");
             }
             return entries;

@@ -199,7 +199,9 @@ public final class QueueIndex {
         }
         byte[] from = key(topicId, queueId, fromOffset);
         store.scanFromFloor(Family.QUEUE_INDEX, from, QUEUE_BYTES, (key, value) -> {
-            for (QueueEntry entry : IndexRecord.decode(offsetOf(key), value)) {
+            long base = offsetOf(key);
+            long needed = Math.max(1, fromOffset - base + maxEntries);
+            for (QueueEntry entry : IndexRecord.decode(base, value, needed)) {
                 long wanted = fromOffset + entries.size();
                 if (entry.queueOffset() > wanted) {
                     return false;

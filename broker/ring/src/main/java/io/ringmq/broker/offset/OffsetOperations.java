@@ -102,22 +102,14 @@ public final class OffsetOperations {
      * it sees every message acknowledged before it.
      */
     void search(Call call, Search search, Outcome<Long> outcome) {
-        boolean readsStore = switch (search.position()) {
-            case MAX -> false;
-            case MIN -> view.isCompacted(search.topic());
-            case FIRST_SINCE, LAST_UNTIL -> true;
-        };
-        if (readsStore) {
+        if (search.position() != Position.MAX) {
             readOnWorker(call, outcome, () -> find(search));
         } else {
             proposals.read(outcome, () -> find(search));
         }
     }
 
-    /**
-     * Passes a read barrier and then reads on a worker. Reading a compacted topic loads complete rows, which must not
-     * happen on a Raft thread.
-     */
+    /** Passes a read barrier and then reads on a worker, because reading the store would stall a Raft thread. */
     private void readOnWorker(Call call, Outcome<Long> outcome, Supplier<Long> reader) {
         Runnable read = () -> ColdReadException.runOrRepeat(() -> outcome.done(reader.get()), outcome::failed);
         proposals.read(outcome.after(caughtUp -> workers.resume(call, read)), () -> true);

@@ -76,7 +76,7 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
     /** Runs the query. The result is empty if the group has to choose its own start. */
     @Override
     public void run(Call call, Request query, Outcome<OptionalLong> outcome) {
-        Runnable respond = () -> proposals.read(outcome, () -> offset(query));
+        Runnable respond = () -> proposals.read(outcome.after(caughtUp -> respond(call, query, outcome)), () -> true);
         commits.settled(
                 query.group(),
                 query.topic(),
@@ -89,6 +89,16 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
                     }
                 },
                 () -> outcome.refused(OffsetCommits.UNSETTLED));
+    }
+
+    /** Runs on a Raft thread. Without a committed offset the index is read, which needs a worker. */
+    private void respond(Call call, Request query, Outcome<OptionalLong> outcome) {
+        long committed = view.committedOffset(query.group(), query.topic(), query.queueId());
+        if (committed >= 0) {
+            outcome.done(OptionalLong.of(committed));
+        } else {
+            runtime.workers().resume(call, () -> outcome.from(this::offset).done(query));
+        }
     }
 
     private boolean needsInitialOffsets(Request query) {

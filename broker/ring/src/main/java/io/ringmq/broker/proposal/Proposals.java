@@ -147,7 +147,7 @@ public final class Proposals implements Proposer {
     /**
      * Performs a linearizable read, on any replica.
      *
-     * @param reading reads the state; runs on a thread of the Raft group, so it must not access the log
+     * @param reading reads the state; runs on a thread of the Raft group, so it must read only memory
      */
     public <T> void read(Outcome<T> outcome, Supplier<T> reading) {
         Outcome<Boolean> caughtUp = outcome.from(any -> reading.get());

@@ -8,6 +8,9 @@ import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.offset.OffsetOperations.Position;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.remoting.transport.Origin;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,21 @@ class OffsetOperationsTest {
         assertEquals(1, search("t", Position.FIRST_SINCE).result());
         assertEquals(0, search("t", Position.LAST_UNTIL).result());
         search("nowhere", Position.MAX).refusal(Reason.UNKNOWN_TOPIC);
+    }
+
+    @Test
+    void requestsThatMayReadTheIndexLeaveTheRaftThread() {
+        OffsetFeature offsets = leader.ring().feature(OffsetFeature.class);
+        OffsetQuery.Request query = new OffsetQuery.Request("cg", "t", 0, true);
+        List<Origin> workerSteps = new ArrayList<>();
+        leader.onResume = workerSteps::add;
+        assertEquals(OptionalLong.of(0), call.run(offsets.query(), query).result());
+        assertEquals(0, search("t", Position.MIN).result());
+        assertEquals(2, workerSteps.size());
+
+        call.run(offsets.commit(), new OffsetOperations.Commit("cg", "t", 0, 1));
+        assertEquals(OptionalLong.of(1), call.run(offsets.query(), query).result());
+        assertEquals(2, workerSteps.size(), "a committed offset is in memory");
     }
 
     private RecordingOutcome<Long> search(String topic, Position position) {
