@@ -60,8 +60,8 @@ final class Attempt implements Runnable {
     private Runnable releaseWindow = () -> {};
     private long deadlineMs;
     private long onewayDeadlineMs = Long.MAX_VALUE;
-    /** The total time spent waiting for the client's window of requests. It extends the deadline. */
-    private long waitedMs;
+    /** How much longer the request may wait for its turn, over all retries. */
+    private long waitLeftMs;
     /** True if a quota has refused this one-way request. */
     private boolean isThrottled;
     /** True if a leader may have executed the request. */
@@ -84,6 +84,7 @@ final class Attempt implements Runnable {
         long wantedMs = spec.holdField() == null ? 0 : new HeaderReader(request).number(spec.holdField(), 0);
         holdMs = Math.max(0, Math.min(wantedMs, Math.min(MAX_HOLD_MS, call.remainingMs() - timeoutMs)));
         deadlineMs = forwarder.nowMs() + timeoutMs + holdMs;
+        waitLeftMs = request.isOneway() ? FairWindow.MAX_WAIT_MS : Math.min(timeoutMs, call.remainingMs() / 2);
         send = spec.forwarding() == ForwardingPolicy.SEND;
         failsOver = LeaderForwarder.failsOver(spec.forwarding()) || forwarder.isBehindOneAddress();
     }
@@ -114,15 +115,23 @@ final class Attempt implements Runnable {
         }
     }
 
-    /** The wait for a turn does not shorten the time that the leader gets. */
+    /** Returns the time that the leader gets, which the wait for a turn does not shorten. */
+    private long endWait(long queuedMs, long remainingMs) {
+        long nowMs = forwarder.nowMs();
+        waitLeftMs -= nowMs - queuedMs;
+        deadlineMs = nowMs + Math.min(remainingMs, call.remainingMs());
+        return deadlineMs - nowMs;
+    }
+
     private void startInTurn() {
-        long remainingMs = deadlineMs - forwarder.nowMs();
+        long queuedMs = forwarder.nowMs();
+        long remainingMs = deadlineMs - queuedMs;
         forwarder.batches.submit(
                 call,
                 request,
                 release -> {
                     releaseWindow = release;
-                    deadlineMs = forwarder.nowMs() + Math.min(remainingMs, call.remainingMs());
+                    endWait(queuedMs, remainingMs);
                     run();
                 },
                 () -> refuseWaiting(RefusalCodec.toResponse(request, BatchWindow.TIMED_OUT)));
@@ -156,7 +165,8 @@ final class Attempt implements Runnable {
         long remainingMs = deadlineMs - forwarder.nowMs();
         if (remainingMs <= 0 || (holdMs > 0 && !call.client().isOpen())) {
             refuse(ResponseCode.SERVICE_NOT_AVAILABLE, "had no leader for " + timeoutMs + " ms");
-        } else if (spec.holdField() != null || isThrottled) {
+        } else if (spec.holdField() != null || isThrottled || request.code() == RequestCode.UPDATE_CONSUMER_OFFSET) {
+            // A waiting commit would be overtaken by one-way commits, and then move the offset back.
             invoke(remainingMs, () -> {});
         } else {
             invokeInTurn(remainingMs);
@@ -169,18 +179,15 @@ final class Attempt implements Runnable {
      */
     private void invokeInTurn(long remainingMs) {
         long queuedMs = forwarder.nowMs();
-        long maxWaitMs = request.isOneway() ? FairWindow.MAX_WAIT_MS : Math.min(timeoutMs, call.remainingMs() / 2);
-        forwarder.calls.submit(ClientWorkers.originOf(call), 1, maxWaitMs - waitedMs, (timedOut, release) -> {
-            long nowMs = forwarder.nowMs();
-            waitedMs += nowMs - queuedMs;
-            deadlineMs = nowMs + Math.min(remainingMs, call.remainingMs());
-            if (!timedOut) {
-                invoke(deadlineMs - nowMs, release);
+        forwarder.calls.submit(ClientWorkers.originOf(call), 1, waitLeftMs, (timedOut, release) -> {
+            long leftMs = endWait(queuedMs, remainingMs);
+            if (!timedOut && !(forwarder.nowMs() - queuedMs > LeaderForwarder.RETRY_MS && call.isAbandoned())) {
+                invoke(leftMs, release);
                 return 0;
             }
             release.run();
             if (request.isOneway()) {
-                invoke(remainingMs, () -> {});
+                invoke(leftMs, () -> {});
             } else {
                 refuseWaiting(request.reply(ResponseCode.SYSTEM_BUSY, WINDOW_FULL));
             }

@@ -53,19 +53,25 @@ public final class LeaderForwarder {
     final Peers peers;
     final Timer timer;
     final ForwardedBatches batches;
-    /** Counts the calls in flight to the leader, except long polls. */
+    /** Counts the calls in flight to the leader; {@link Attempt} has the exceptions. */
     final ClientWindows calls;
 
     private final Clock clock;
     private final Supplier<@Nullable Refusal> notLeading;
 
     /**
+     * How much one client may have in flight to the leader before its further requests wait.
+     *
+     * @param batchMessages the number of messages in batches
+     * @param calls the number of requests
+     */
+    public record Windows(int batchMessages, int calls) {}
+
+    /**
      * Creates a forwarder.
      *
      * @param clock measures timeouts
      * @param notLeading see {@link Proposals#notLeading}
-     * @param batchWindow the number of messages in one client's forwarded batches at which further batches wait
-     * @param callWindow the number of one client's requests in flight to the leader at which further requests wait
      */
     public LeaderForwarder(
             RingLeader leader,
@@ -73,15 +79,14 @@ public final class LeaderForwarder {
             Clock clock,
             Timer timer,
             Supplier<@Nullable Refusal> notLeading,
-            int batchWindow,
-            int callWindow) {
+            Windows windows) {
         this.leader = leader;
         this.peers = peers;
         this.clock = clock;
         this.timer = timer;
         this.notLeading = notLeading;
-        batches = new ForwardedBatches(newWindows(batchWindow, clock, timer));
-        calls = newWindows(callWindow, clock, timer);
+        batches = new ForwardedBatches(newWindows(windows.batchMessages(), clock, timer));
+        calls = newWindows(windows.calls(), clock, timer);
     }
 
     private static ClientWindows newWindows(int maxCost, Clock clock, Timer timer) {

@@ -123,6 +123,9 @@ public final class OffsetQuery implements Operation<OffsetQuery.Request, Optiona
 
     private OptionalLong offset(Request query) {
         long offset = query.zeroIfNotFound() ? orZero(query) : unlessDeciding(query);
+        // A first commit may have been applied during these reads, which then mix two states.
+        long committed = view.committedOffset(query.group(), query.topic(), query.queueId());
+        offset = committed >= 0 ? committed : offset;
         if (offset >= 0) {
             return OptionalLong.of(offset);
         }

@@ -149,8 +149,8 @@ final class RingFeatures {
                 runtime.monotonicClock(),
                 runtime.timer(),
                 proposals::notLeading,
-                settings.send().batchWindow(),
-                settings.send().forwardWindow());
+                new LeaderForwarder.Windows(
+                        settings.send().batchWindow(), settings.send().forwardWindow()));
         membership = new GroupMembers(view, proposals.budgets(), runtime.monotonicClock(), runtime.timer());
         topics = makeTopics(admin == null ? null : admin.control());
         parts.rows()

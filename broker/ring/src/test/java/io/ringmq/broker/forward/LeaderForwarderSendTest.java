@@ -44,7 +44,7 @@ class LeaderForwarderSendTest {
     private final AtLeader leader = new AtLeader("10.0.0.1:10911");
     private @Nullable Command directResponse;
     private final RequestHandler forwarder = new LeaderForwarder(
-                    leader, this::pass, timer, timer, () -> null, 1, CALL_WINDOW)
+                    leader, this::pass, timer, timer, () -> null, new LeaderForwarder.Windows(1, CALL_WINDOW))
             .forward(RequestCode.SEND_MESSAGE_V2, this::serve);
 
     private static final class AtLeader implements RingLeader {
@@ -418,6 +418,18 @@ class LeaderForwarderSendTest {
         timer.advance(LeaderForwarder.RETRY_MS);
         submit(sendTo("free"));
         assertEquals(2 * CALL_WINDOW, forwardedNames().indexOf("free"));
+    }
+
+    @Test
+    void aSendWhoseClientLeavesWhileItWaitsIsNotForwarded() {
+        fillCallWindow();
+        FakeConnection leaving = new FakeConnection(5_001);
+        forwarder.handle(sendTo("abandoned"), new Reply(leaving));
+        submit(sendTo("next"));
+        timer.advance(TIMEOUT_MS / 2);
+        leaving.close();
+        acknowledge(0);
+        assertEquals(List.of("next"), forwardedAfterFlood());
     }
 
     private void respond(int index, Command command) {

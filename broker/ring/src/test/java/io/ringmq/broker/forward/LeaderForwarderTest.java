@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LeaderForwarderTest {
+    private static final LeaderForwarder.Windows WINDOWS = new LeaderForwarder.Windows(1, 100);
     private static final long TIMEOUT_MS = 800;
     private static final Command REQUEST = Command.request(RequestCode.LOCK_BATCH_MQ, Map.of("a", "1"));
 
@@ -41,7 +42,7 @@ class LeaderForwarderTest {
     private boolean oneAddress;
     private @Nullable String address = "10.0.0.1:10911";
     private final RequestHandler handler = new LeaderForwarder(
-                    new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+                    new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
             .forward(
                     RequestCode.LOCK_BATCH_MQ,
                     (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -147,7 +148,7 @@ class LeaderForwarderTest {
     @Test
     void aCommitWithAnUnknownOutcomeIsNotRetriedBehindOneAddress() {
         oneAddress = true;
-        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
                 .forwardNow(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, Map.of()), reply);
         passed.get(0).response().completeExceptionally(new ConnectionClosedException("gone"));
         timer.advance(LeaderForwarder.RETRY_MS);
@@ -164,7 +165,7 @@ class LeaderForwarderTest {
 
     @Test
     void aFailFastRequestIsForwardedWhileALeaderIsKnown() {
-        RequestHandler changes = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+        RequestHandler changes = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
                 .forward(
                         RequestCode.OPEN_PRODUCER,
                         (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -182,7 +183,7 @@ class LeaderForwarderTest {
     @Test
     void aPopSurvivesALeaderThatFreezesAndOneThatDies() {
         InFlightLeaderCalls calls = new InFlightLeaderCalls(new Leader(), this::pass, timer::millis, timer);
-        new LeaderForwarder(new Leader(), calls, timer, timer, this::refusal, 1, 100)
+        new LeaderForwarder(new Leader(), calls, timer, timer, this::refusal, WINDOWS)
                 .forward(RequestCode.POP_MESSAGE, (request, responder) -> fail())
                 .handle(Command.request(RequestCode.POP_MESSAGE, Map.of("pollTime", "15000")), reply);
         assertEquals(15_000 + 2_500, passed.get(0).timeoutMs());
@@ -207,7 +208,7 @@ class LeaderForwarderTest {
 
     @Test
     void aPopStopsWaitingAtTheLeaderWhenItsClientDisconnects() {
-        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+        new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
                 .forwardNow(Command.request(RequestCode.POP_MESSAGE, Map.of("pollTime", "15000")), reply);
         assertEquals("1000", passed.get(0).request().fields().get("pollTime"));
         reply.connection().close();
@@ -260,7 +261,7 @@ class LeaderForwarderTest {
     void aReadThatWasForwardedToAFormerLeaderIsRefused() {
         oneAddress = true;
         for (int code : List.of(RequestCode.GET_MAX_OFFSET, RequestCode.QUERY_MESSAGE, RequestCode.GET_CONSUME_STATS)) {
-            RequestHandler read = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+            RequestHandler read = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
                     .forward(
                             code,
                             (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
@@ -279,7 +280,7 @@ class LeaderForwarderTest {
 
     @Test
     void statisticsComeFromTheLeaderWhileOneIsKnown() {
-        RequestHandler statistics = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, 1, 100)
+        RequestHandler statistics = new LeaderForwarder(new Leader(), this::pass, timer, timer, this::refusal, WINDOWS)
                 .forward(
                         RequestCode.GET_TOPIC_STATS_INFO,
                         (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, "from here")));
