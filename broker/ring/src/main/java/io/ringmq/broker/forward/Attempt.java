@@ -181,7 +181,9 @@ final class Attempt implements Runnable {
         long queuedMs = forwarder.nowMs();
         forwarder.calls.submit(ClientWorkers.originOf(call), 1, waitLeftMs, (timedOut, release) -> {
             long leftMs = endWait(queuedMs, remainingMs);
-            if (!timedOut && !(forwarder.nowMs() - queuedMs > LeaderForwarder.RETRY_MS && call.isAbandoned())) {
+            // A client may close its connection right after its last request, which must still be forwarded.
+            boolean isStale = call.isAbandoned() && forwarder.nowMs() - queuedMs > LeaderForwarder.RETRY_MS;
+            if (!timedOut && !isStale) {
                 invoke(leftMs, release);
                 return 0;
             }
