@@ -90,6 +90,14 @@ final class JRaftOptions {
     }
 
     /**
+     * Turns off JRaft's recycling of objects. Each thread would keep 256 replication buffers of up to 4 MiB, outside
+     * every budget. G1 does not move such arrays, so they also fragment the heap. Call this before JRaft is used.
+     */
+    static void disableRecycling() {
+        System.setProperty("jraft.recyclers.maxCapacityPerThread", "0");
+    }
+
+    /**
      * Registers a group's pool. JRaft looks pools up by group name and cannot unregister them, so the pool outlives the
      * group, and its threads end when idle.
      */

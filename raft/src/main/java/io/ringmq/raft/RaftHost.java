@@ -59,6 +59,7 @@ public final class RaftHost implements AutoCloseable {
 
     static {
         JRaftOptions.removePoolSizeLimits();
+        JRaftOptions.disableRecycling();
     }
 
     private final RaftHostOptions options;

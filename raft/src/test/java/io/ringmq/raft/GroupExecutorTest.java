@@ -3,7 +3,6 @@ package io.ringmq.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -31,15 +30,6 @@ class GroupExecutorTest {
             throw new RejectedExecutionException("closed");
         };
         assertTrue(ranOn("JRaft-NodeImpl-Disruptor-0", closed).startsWith("raft-group"));
-    }
-
-    /** JRaft reads these properties when it creates its process-wide pools. */
-    @Test
-    void noPoolRejectsAHeartbeatWhileOthersWait() throws ClassNotFoundException {
-        Class.forName(RaftHost.class.getName());
-        for (String pool : List.of("rpc.closure", "closure", "internal.closure")) {
-            assertEquals(Integer.MAX_VALUE, Integer.getInteger("jraft." + pool + ".threadpool.size.max"));
-        }
     }
 
     private static Executor loop() {

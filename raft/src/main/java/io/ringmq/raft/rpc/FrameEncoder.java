@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  *  16      n     the message, protobuf
  * </pre>
  *
- * <p>The message is copied into the frame on the calling thread. The replicator reuses its entries' buffer as soon as
+ * <p>The message is copied into the frame on the calling thread. The replicator may reuse its entries' buffer as soon as
  * the call ends, even by a timeout, at which point a frame that referred to that buffer might still be unsent.
  */
 final class FrameEncoder {
