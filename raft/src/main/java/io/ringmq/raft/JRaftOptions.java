@@ -12,6 +12,7 @@ import io.ringmq.raft.rpc.TransportNodeOptions;
 import io.ringmq.raft.storage.PrefetchedEntries;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,17 +22,25 @@ final class JRaftOptions {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftOptions.class);
     private static final int MIB = 1 << 20;
 
-    /** The maximum number of requests in flight to one follower. Each holds up to a megabyte of entries. */
+    /** The maximum number of requests in flight to one follower. Each holds up to a megabyte and one more entry. */
     private static final int MAX_IN_FLIGHT = 32;
 
     /**
      * Options with a dynamic in-flight limit, which JRaft reads before each request. If requests are already in flight
-     * and the next one would need a disk read, JRaft sends no more.
+     * and the next one would need a disk read, JRaft sends no more. The same holds while a follower's window is full,
+     * because a request stays in the heap until its response. JRaft does not say for which follower it reads the limit,
+     * so the other followers then have at most two requests in flight.
      */
     private static final class SendingOptions extends RaftOptions {
+        private final BooleanSupplier isWindowFull;
+
+        SendingOptions(BooleanSupplier isWindowFull) {
+            this.isWindowFull = isWindowFull;
+        }
+
         @Override
         public int getMaxReplicatorInflightMsgs() {
-            return PrefetchedEntries.isExhausted() ? 1 : MAX_IN_FLIGHT;
+            return PrefetchedEntries.isExhausted() || isWindowFull.getAsBoolean() ? 1 : MAX_IN_FLIGHT;
         }
     }
 
@@ -59,12 +68,13 @@ final class JRaftOptions {
         options.setRpcConnectTimeoutMs(50);
         options.setRpcProcessorThreadPoolSize(6);
         options.setAppendEntriesExecutors(new PeerLanes(transport.blockingThreads()));
-        options.setRaftOptions(raftOptions(group.timing()));
+        long windowBytes = group.accumulator().maxPendingBytes() / 2;
+        options.setRaftOptions(raftOptions(group.timing(), () -> options.isAnyWindowFull(windowBytes)));
         return options;
     }
 
-    private static RaftOptions raftOptions(RaftTiming timing) {
-        RaftOptions options = new SendingOptions();
+    private static RaftOptions raftOptions(RaftTiming timing, BooleanSupplier isWindowFull) {
+        RaftOptions options = new SendingOptions(isWindowFull);
         // Without it, term and vote are not forced and a power loss can make a node vote twice in a term.
         options.setSyncMeta(true);
         options.setMaxElectionDelayMs(timing.maxElectionDelayMs());

@@ -13,8 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +26,6 @@ final class NettyRpcClient implements RpcClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
 
-    private final Map<Endpoint, ReplicationTracker> trackers = new ConcurrentHashMap<>();
     private @Nullable RaftTransport transport;
     private @Nullable TransportNodeOptions node;
     private @Nullable ReplicatorGroup replicators;
@@ -104,13 +101,7 @@ final class NettyRpcClient implements RpcClient {
         }
         TransportNodeOptions nodeOptions = node;
         if (nodeOptions != null && request instanceof AppendEntriesRequest append && PeerLink.isReplication(append)) {
-            ReplicationTracker.Callback entries = trackers.computeIfAbsent(
-                            endpoint,
-                            peer -> new ReplicationTracker(
-                                    nodeOptions.entries(),
-                                    nodeOptions.stats(),
-                                    () -> nodeOptions.notices().acknowledged(peer)))
-                    .track(append, callback);
+            ReplicationTracker.Callback entries = nodeOptions.tracker(endpoint).track(append, callback);
             transport().link(endpoint).send(append, entries, timeoutMs);
             entries.sent();
         } else if (nodeOptions != null && request instanceof AppendEntriesRequest heartbeat) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class ReplicationTracker {
     private final GroupStats stats;
     private final Runnable onResponse;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicLong inFlightBytes = new AtomicLong();
     private volatile long nextIndex;
 
     /**
@@ -53,6 +55,11 @@ final class ReplicationTracker {
         return new Callback(callback, request.getData().size());
     }
 
+    /** Returns whether this many bytes are in flight. The few requests of a catch-up may have any size. */
+    boolean isWindowFull(long windowBytes) {
+        return inFlight.get() > IN_FLIGHT_FROM_DISK && inFlightBytes.get() >= windowBytes;
+    }
+
     /** The callback that receives the response to one request. */
     final class Callback implements InvokeCallback {
         private final InvokeCallback callback;
@@ -66,6 +73,7 @@ final class ReplicationTracker {
         /** Records that the request was sent, so a response or a failure will follow. */
         void sent() {
             inFlight.incrementAndGet();
+            inFlightBytes.addAndGet(bytes);
         }
 
         /**
@@ -100,6 +108,7 @@ final class ReplicationTracker {
 
         private void completeNow(@Nullable Object result, @Nullable Throwable failure) {
             int others = inFlight.decrementAndGet();
+            inFlightBytes.addAndGet(-bytes);
             if (isSuccess(result) && !entries.isInMemory(nextIndex)) {
                 int capacity = Math.max(0, IN_FLIGHT_FROM_DISK - others);
                 entries.withReadAhead(nextIndex, capacity, () -> callback.complete(result, failure));

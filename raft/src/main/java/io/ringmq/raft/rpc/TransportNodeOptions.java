@@ -3,8 +3,11 @@ package io.ringmq.raft.rpc;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.ringmq.raft.stats.GroupStats;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,7 @@ public final class TransportNodeOptions extends NodeOptions {
     private final RaftTransport transport;
     private final GroupNode node;
     private final CommitNotifier notices = new CommitNotifier(this::replicators);
+    private final Map<Endpoint, ReplicationTracker> trackers = new ConcurrentHashMap<>();
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable EntrySource entries;
     private @Nullable GroupStats stats;
@@ -72,12 +76,23 @@ public final class TransportNodeOptions extends NodeOptions {
         stats = groupStats;
     }
 
-    GroupStats stats() {
-        return Objects.requireNonNull(stats);
+    ReplicationTracker tracker(Endpoint follower) {
+        return trackers.computeIfAbsent(
+                follower,
+                peer -> new ReplicationTracker(
+                        Objects.requireNonNull(entries),
+                        Objects.requireNonNull(stats),
+                        () -> notices.acknowledged(peer)));
     }
 
-    EntrySource entries() {
-        return Objects.requireNonNull(entries);
+    /** Returns whether some follower has this many bytes of entries in flight. */
+    public boolean isAnyWindowFull(long windowBytes) {
+        for (ReplicationTracker tracker : trackers.values()) {
+            if (tracker.isWindowFull(windowBytes)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void replicators(ReplicatorGroup group) {

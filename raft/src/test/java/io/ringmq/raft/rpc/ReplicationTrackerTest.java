@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class ReplicationTrackerTest {
@@ -120,6 +121,25 @@ class ReplicationTrackerTest {
         Polling.until("the pause has ended", () -> !threads.isEmpty());
         threads.remove().run();
         assertEquals(4, completed);
+    }
+
+    @Test
+    void aWindowIsFullUntilARequestSucceedsOrFails() {
+        long windowBytes = 4 << 20;
+        ReplicationTracker.Callback first = send(10);
+        ReplicationTracker.Callback second = send(11);
+        assertFalse(sent.isWindowFull(1), "two requests may have any size");
+        send(12);
+        assertFalse(sent.isWindowFull(windowBytes));
+        send(13);
+        assertTrue(sent.isWindowFull(windowBytes));
+
+        first.complete(CONSENT, null);
+        assertFalse(sent.isWindowFull(windowBytes));
+        send(14);
+        assertTrue(sent.isWindowFull(windowBytes));
+        second.complete(null, new TimeoutException());
+        assertFalse(sent.isWindowFull(windowBytes));
     }
 
     @Test
