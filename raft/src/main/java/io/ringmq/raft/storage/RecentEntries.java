@@ -36,7 +36,7 @@ final class RecentEntries {
     void appended(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             ByteBuffer body = entry.getData();
-            if (entry.getType() == EntryType.ENTRY_TYPE_DATA && body != null && body.capacity() <= maxBytes) {
+            if (entry.getType() == EntryType.ENTRY_TYPE_DATA && body != null) {
                 put(new CachedEntry(entry.getId().getIndex(), entry.getId().getTerm(), body.duplicate()));
             }
         }
@@ -44,6 +44,11 @@ final class RecentEntries {
 
     private void put(CachedEntry entry) {
         int bytes = entry.body().capacity();
+        if (bytes > maxBytes) {
+            // An event loop that finds one entry here also sends the following ones, and must not read the disk.
+            clear();
+            return;
+        }
         while (oldestFirst.size() == MAX_ENTRIES || cachedBytes + bytes > maxBytes) {
             evictOldest();
         }

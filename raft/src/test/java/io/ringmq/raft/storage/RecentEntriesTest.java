@@ -53,6 +53,14 @@ class RecentEntriesTest {
     }
 
     @Test
+    void anEntryThatIsTooLargeLeavesNoGap() {
+        recent.limitTo(100);
+        recent.appended(List.of(entry(1, 1, 1), entry(2, 1, 101), entry(3, 1, 1)));
+        assertNull(recent.find(1));
+        assertNotNull(recent.find(3));
+    }
+
+    @Test
     void isClearedWhenTheLogIsTruncated() {
         recent.appended(List.of(entry(1, 1, 1), entry(2, 1, 1)));
         recent.clear();
