@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,9 @@ final class RingSends {
 
     /** The chains that have not started. A chain is a list of runs that must be sent in sequence. */
     private final Queue<List<Run>> chains = new ConcurrentLinkedQueue<>();
+
+    /** The longest time that a send of this call has taken. No further send starts with less time left. */
+    private final LongAccumulator slowestMs = new LongAccumulator(Math::max, 0);
 
     /** Messages that are stored together, with their indexes in the request. */
     private record Run(int queueId, List<SentMessage> messages, List<Integer> indexes) {
@@ -171,8 +175,10 @@ final class RingSends {
     /** Sends the runs of a chain in sequence, then starts the next chain. */
     private void send(List<Run> chain) {
         Run run = chain.get(0);
+        long remainingAtStartMs = call.remainingMs();
         Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
                 entries -> {
+                    slowestMs.accumulate(remainingAtStartMs - call.remainingMs());
                     results.put(run.indexes, entries);
                     continueWith(chain.size() > 1 ? chain.subList(1, chain.size()) : chains.poll());
                 },
@@ -187,7 +193,7 @@ final class RingSends {
     private void continueWith(@Nullable List<Run> chain) {
         if (chain != null) {
             call.onWorker(Statuses.outcome(nothing -> {}, status -> abort(chain, status)), () -> {
-                if (call.hasTimeForAttemptAfter(0)) {
+                if (call.hasTimeForAttemptAfter(slowestMs.get())) {
                     send(chain);
                 } else {
                     abort(chain, OUT_OF_TIME);

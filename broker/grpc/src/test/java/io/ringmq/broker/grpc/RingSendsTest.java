@@ -52,15 +52,15 @@ class RingSendsTest {
     }
 
     @Test
-    void noSendStartsAfterTheDeadline() {
-        assertEquals(TWO_STORED, send(1_500, Carrier.NONE));
+    void noSendStartsThatWouldEndAfterTheDeadline() {
+        assertEquals(TWO_STORED, send(2_500, Carrier.NONE));
         assertEquals(2, stored());
     }
 
     /** A follower would time out waiting for the leader, and could not know whether the message was stored. */
     @Test
-    void noSendStartsJustBeforeTheDeadline() {
-        assertEquals(TWO_STORED, send(2_001, Carrier.NONE));
+    void noSendStartsThatWouldEndJustBeforeTheDeadline() {
+        assertEquals(TWO_STORED, send(3_001, Carrier.NONE));
         assertEquals(2, stored());
     }
 
