@@ -16,6 +16,8 @@ final class Dispatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
     /** The longest time for which a pull or pop waits for a worker. */
     private static final long MAX_READ_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Shorter than the timeout of a forwarded request, so that its client learns that nothing was changed. */
+    private static final long MAX_MESSAGE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
     /** The longest time for which a survey waits for its turn. */
     private static final long MAX_SURVEY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -125,11 +127,14 @@ final class Dispatcher implements AutoCloseable {
         schedule(handler, Cost.SURVEY, reply.admitted(), reply);
     }
 
-    /** Skips a read that nobody waits for. If a follower has forwarded the read, only its age shows that. */
+    /** Skips an expensive request that nobody waits for. If a follower has forwarded it, only its age shows that. */
     private void handleUnlessStale(RequestHandler handler, Command request, PendingReply reply, long queuedNanos) {
         ChannelConnection connection = reply.connection();
-        if (RequestSpec.isLongPoll(request.code())
-                && (!connection.isOpen() || connection.nowNanos() - queuedNanos > MAX_READ_WAIT_NANOS)) {
+        long waitedNanos = connection.nowNanos() - queuedNanos;
+        boolean isStale = RequestSpec.isLongPoll(request.code())
+                ? !connection.isOpen() || waitedNanos > MAX_READ_WAIT_NANOS
+                : RequestSpec.has(request.code(), Trait.READS_MESSAGE) && waitedNanos > MAX_MESSAGE_WAIT_NANOS;
+        if (isStale) {
             refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
         } else {
             handle(handler, request, reply);

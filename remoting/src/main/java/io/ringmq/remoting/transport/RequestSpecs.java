@@ -59,7 +59,8 @@ final class RequestSpecs {
         ring(OPEN_PRODUCER, EVENT_LOOP, FAIL_FAST, 2_500).traffic();
         ring(END_TRANSACTION, BOUNDED, LEADER, 2_500, NO_BODY, QUICK).traffic();
         ring(CHECK_TRANSACTION_STATE, EVENT_LOOP).level(ADMIN_KEY, TRAFFIC);
-        ring(RESUME_CHECK_HALF_MESSAGE, BOUNDED, LEADER, 2_500, NO_BODY).change(cluster(UPDATE));
+        ring(RESUME_CHECK_HALF_MESSAGE, BOUNDED, LEADER, 2_500, NO_BODY, READS_MESSAGE)
+                .change(cluster(UPDATE));
     }
 
     private void pullsAndPops() {
@@ -81,10 +82,11 @@ final class RequestSpecs {
         ring(QUERY_ASSIGNMENT, EVENT_LOOP, REBALANCE).traffic(BY_CONTENT);
         ring(SET_MESSAGE_REQUEST_MODE, EVENT_LOOP, FAIL_FAST, 2_500).change(BY_CONTENT);
         ring(GET_ALL_MESSAGE_REQUEST_MODE, SURVEY, NO_BODY, LARGE_RESPONSE).read(cluster(GET));
-        ring(CONSUMER_SEND_MSG_BACK, BOUNDED, LEADER, 3_000, NO_BODY).traffic(group("group", SUB));
-        ring(RESEND_DEAD_LETTER, BOUNDED, LEADER, 3_000).change(group(UPDATE));
-        ring(DISMISS_DEAD_LETTER, BOUNDED, LEADER, 3_000).change(group(UPDATE));
-        ring(HANDLE_DEAD_LETTERS, BOUNDED, LEADER, 3_000).change(group(UPDATE));
+        ring(CONSUMER_SEND_MSG_BACK, BOUNDED, LEADER, 3_000, NO_BODY, READS_MESSAGE)
+                .traffic(group("group", SUB));
+        ring(RESEND_DEAD_LETTER, BOUNDED, LEADER, 3_000, READS_MESSAGE).change(group(UPDATE));
+        ring(DISMISS_DEAD_LETTER, BOUNDED, LEADER, 3_000, READS_MESSAGE).change(group(UPDATE));
+        ring(HANDLE_DEAD_LETTERS, BOUNDED, LEADER, 3_000, READS_MESSAGE).change(group(UPDATE));
         ring(INSPECT_DEAD_LETTERS, BOUNDED).read(group(GET, UPDATE));
     }
 

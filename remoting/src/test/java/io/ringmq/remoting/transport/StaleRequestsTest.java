@@ -11,16 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StaleReadsTest {
+class StaleRequestsTest {
     @ParameterizedTest
     @CsvSource({
         RequestCode.POP_MESSAGE + ", BOUNDED, 4000, 1",
         RequestCode.POP_MESSAGE + ", BOUNDED, 6000, 0",
         RequestCode.END_TRANSACTION + ", BOUNDED, 6000, 1",
+        RequestCode.RESEND_DEAD_LETTER + ", BOUNDED, 1400, 1",
+        RequestCode.RESEND_DEAD_LETTER + ", BOUNDED, 2000, 0",
+        RequestCode.CONSUMER_SEND_MSG_BACK + ", BOUNDED, 2000, 0",
         RequestCode.LIST_GROUPS + ", SURVEY, 9000, 1",
         RequestCode.LIST_GROUPS + ", SURVEY, 11000, 0"
     })
-    void onlyAReadThatHasWaitedTooLongForAWorkerIsSkipped(int code, Cost cost, long waitMs, int expected)
+    void anExpensiveRequestThatHasWaitedTooLongForAWorkerIsSkipped(int code, Cost cost, long waitMs, int expected)
             throws InterruptedException {
         List<Command> handled = new ArrayList<>();
         HandlerTable handlers = HandlerTable.builder()
