@@ -137,8 +137,8 @@ final class SettlementRpcs {
         inBatches(call, entries, new ArrayList<>(), outcome.from(statuses -> toResponse(request, statuses)));
     }
 
-    /** Runs the entries that have no status yet, a few at a time, for as long as the client is waiting. */
-    private static void inBatches(
+    /** Runs the entries that have no status yet, a few at a time, while the next batch can finish before the deadline. */
+    static void inBatches(
             RingCall call,
             List<Consumer<Outcome<Status>>> entries,
             List<Status> statuses,
@@ -148,11 +148,12 @@ final class SettlementRpcs {
             outcome.done(statuses);
         };
         int end = Math.min(statuses.size() + RingCall.MAX_IN_FLIGHT, entries.size());
+        long remainingAtStartMs = call.remainingMs();
         Join.all(entries.subList(statuses.size(), end), outcome.after(batch -> {
             statuses.addAll(batch);
             if (end == entries.size()) {
                 outcome.done(statuses);
-            } else if (call.hasTimeForAttemptAfter(0)) {
+            } else if (call.hasTimeForAttemptAfter(remainingAtStartMs - call.remainingMs())) {
                 call.onWorker(
                         Statuses.outcome(nothing -> {}, endWith), () -> inBatches(call, entries, statuses, outcome));
             } else {
