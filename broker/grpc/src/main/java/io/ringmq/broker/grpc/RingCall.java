@@ -13,9 +13,11 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.time.Timer;
+import io.ringmq.raft.RaftPeer;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.server.access.Caller;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -44,6 +46,7 @@ final class RingCall implements Call {
     private final String name;
     private final GrpcRuntime runtime;
     private final Runnable onLongPoll;
+    private final AtomicLong slowestPartMs = new AtomicLong();
     private volatile boolean survivesDisconnect;
 
     /**
@@ -92,6 +95,25 @@ final class RingCall implements Call {
      */
     boolean hasTimeForAttemptAfter(long pauseMs) {
         return remainingMs() > pauseMs + MIN_ATTEMPT_MS && !isCancelled();
+    }
+
+    /**
+     * Measures a part of this call, from now until its outcome. A part that spans a change of leader is ignored, because its time
+     * says nothing about the next part.
+     */
+    <T> Outcome<T> timingPart(Outcome<T> outcome) {
+        long startMs = runtime.nowMs();
+        RaftPeer leader = ring.ring().group().leader();
+        return outcome.always(() -> {
+            if (Objects.equals(leader, ring.ring().group().leader())) {
+                slowestPartMs.accumulateAndGet(runtime.nowMs() - startMs, Math::max);
+            }
+        });
+    }
+
+    /** Returns whether another part would finish in time, even if it is as slow as the slowest so far. */
+    boolean hasTimeForPart() {
+        return hasTimeForAttemptAfter(slowestPartMs.get());
     }
 
     /** Returns whether a response can still reach the client, which includes a client that this node is redirecting. */

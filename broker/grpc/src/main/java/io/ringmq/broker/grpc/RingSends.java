@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +47,6 @@ final class RingSends {
 
     /** The chains that have not started. A chain is a list of runs that must be sent in sequence. */
     private final Queue<List<Run>> chains = new ConcurrentLinkedQueue<>();
-
-    /** The longest time that a send of this call has taken. No further send starts with less time left. */
-    private final LongAccumulator slowestMs = new LongAccumulator(Math::max, 0);
 
     /** Messages that are stored together, with their indexes in the request. */
     private record Run(int queueId, List<SentMessage> messages, List<Integer> indexes) {
@@ -175,10 +171,8 @@ final class RingSends {
     /** Sends the runs of a chain in sequence, then starts the next chain. */
     private void send(List<Run> chain) {
         Run run = chain.get(0);
-        long remainingAtStartMs = call.remainingMs();
         Outcome<List<SendResultEntry>> outcome = Statuses.outcome(
                 entries -> {
-                    slowestMs.accumulate(remainingAtStartMs - call.remainingMs());
                     results.put(run.indexes, entries);
                     continueWith(chain.size() > 1 ? chain.subList(1, chain.size()) : chains.poll());
                 },
@@ -186,14 +180,17 @@ final class RingSends {
                     results.fail(indexes(chain), status);
                     continueWith(chains.poll());
                 });
-        call.run(call.feature(SendFeature.class).send(), asSend(run), outcome.from(sent -> entries(run, sent)));
+        call.run(
+                call.feature(SendFeature.class).send(),
+                asSend(run),
+                call.timingPart(outcome).from(sent -> entries(run, sent)));
     }
 
     /** Continues with a chain on a worker, because the current thread may be the apply thread. */
     private void continueWith(@Nullable List<Run> chain) {
         if (chain != null) {
             call.onWorker(Statuses.outcome(nothing -> {}, status -> abort(chain, status)), () -> {
-                if (call.hasTimeForAttemptAfter(slowestMs.get())) {
+                if (call.hasTimeForPart()) {
                     send(chain);
                 } else {
                     abort(chain, OUT_OF_TIME);

@@ -148,18 +148,19 @@ final class SettlementRpcs {
             outcome.done(statuses);
         };
         int end = Math.min(statuses.size() + RingCall.MAX_IN_FLIGHT, entries.size());
-        long remainingAtStartMs = call.remainingMs();
-        Join.all(entries.subList(statuses.size(), end), outcome.after(batch -> {
+        if (!statuses.isEmpty() && !call.hasTimeForPart()) {
+            endWith.accept(OUT_OF_TIME);
+            return;
+        }
+        Join.all(entries.subList(statuses.size(), end), call.timingPart(outcome.after(batch -> {
             statuses.addAll(batch);
             if (end == entries.size()) {
                 outcome.done(statuses);
-            } else if (call.hasTimeForAttemptAfter(remainingAtStartMs - call.remainingMs())) {
+            } else {
                 call.onWorker(
                         Statuses.outcome(nothing -> {}, endWith), () -> inBatches(call, entries, statuses, outcome));
-            } else {
-                endWith.accept(OUT_OF_TIME);
             }
-        }));
+        })));
     }
 
     private static List<AckMessageResponse> toResponse(AckMessageRequest request, List<Status> statuses) {

@@ -13,19 +13,35 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SettlementRpcsTest {
     private static final long ENTRY_MS = 100;
 
+    private final TestRing ring = new TestRing();
+    private final AtomicLong nowMs = new AtomicLong();
+
     @ParameterizedTest
     @CsvSource({"3000, 16", "4000, 32", "5000, 48"})
     void noBatchOfAcknowledgementsStartsThatWouldEndAfterTheDeadline(long deadlineMs, int acknowledged) {
-        TestRing ring = new TestRing();
-        AtomicLong nowMs = new AtomicLong();
+        assertEquals(acknowledged, acknowledge(deadlineMs, () -> nowMs.addAndGet(ENTRY_MS)));
+    }
+
+    @Test
+    void aChangeOfLeaderDoesNotCountAsTheTimeOfABatch() {
+        assertEquals(48, acknowledge(3_000, () -> {
+            if (nowMs.compareAndSet(0, 2_000)) {
+                ring.stepDown();
+            }
+        }));
+    }
+
+    /** Runs three batches, and returns the number of entries that have succeeded. */
+    private int acknowledge(long deadlineMs, Runnable onEntry) {
         Consumer<Outcome<Status>> entry = outcome -> {
-            nowMs.addAndGet(ENTRY_MS);
+            onEntry.run();
             outcome.done(Statuses.OK);
         };
         CompletableFuture<List<Status>> response = new CompletableFuture<>();
@@ -38,7 +54,7 @@ class SettlementRpcsTest {
                     Statuses.outcome(response::complete, status -> response.complete(List.of(status))));
 
             assertEquals(48, response.join().size());
-            assertEquals(acknowledged, Collections.frequency(response.join(), Statuses.OK));
+            return Collections.frequency(response.join(), Statuses.OK);
         }
     }
 }
