@@ -124,7 +124,9 @@ final class DeadLetterActions {
                 error = error(reply, location);
                 leftOpen = ResendResponseHeader.parse(Command.request(code, reply.fields()))
                         .leftOpen();
-                if (reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE && error != null) {
+                boolean isTransient =
+                        reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE || reply.code() == ResponseCode.SYSTEM_BUSY;
+                if (isTransient && error != null) {
                     unavailableRings.put(location.ring(), error);
                 }
             }

@@ -299,6 +299,16 @@ class ClusterChangeTest {
     }
 
     @Test
+    void noDeadLetterOvertakesOneThatABusyRingHasRefused() {
+        rings.put("a", request -> request.reply(ResponseCode.SYSTEM_BUSY, "busy"));
+        var unused = new DeadLetterActions(() -> 7, uptimeMs::get)
+                .resend(
+                        client(),
+                        params("{'group':'g','messages':[{'ring':'a','position':1},{'ring':'a','position':2}]}"));
+        assertEquals(List.of("a 9154"), sentRequests);
+    }
+
+    @Test
     void aResentDeadLetterThatStaysOpenIsNotAnError() {
         rings.put("a", request -> done(request).withField("leftOpen", "true"));
         rings.put("b", ClusterChangeTest::done);
