@@ -133,7 +133,7 @@ final class Dispatcher implements AutoCloseable {
         long waitedNanos = connection.nowNanos() - queuedNanos;
         boolean isStale = RequestSpec.isLongPoll(request.code())
                 ? !connection.isOpen() || waitedNanos > MAX_READ_WAIT_NANOS
-                : RequestSpec.has(request.code(), Trait.READS_MESSAGE) && waitedNanos > MAX_MESSAGE_WAIT_NANOS;
+                : RequestSpec.has(request.code(), Trait.COPIES_MESSAGE) && waitedNanos > MAX_MESSAGE_WAIT_NANOS;
         if (isStale) {
             refuse(reply, ResponseCode.SYSTEM_BUSY, Inbox.OVERLOAD);
         } else {

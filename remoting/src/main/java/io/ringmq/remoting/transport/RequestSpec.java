@@ -67,8 +67,8 @@ public record RequestSpec(
          * before they read.
          */
         LARGE_RESPONSE,
-        /** The request reads a whole stored message, however large, and its client can repeat it after a refusal. */
-        READS_MESSAGE,
+        /** The request copies a stored message, however large, and its client can repeat it after a refusal. */
+        COPIES_MESSAGE,
         /** The response is small, and waits only for the log. */
         QUICK,
         /** Stock consumers send the request during a rebalance, sequentially and with a short timeout. */
