@@ -295,7 +295,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     /** Refuses, for lack of memory, a request that no handler has seen. Called on the event loop. */
     void refuse(Command request, ServerLimit limit, String remark) {
         recordLimitReached(limit);
-        if (!request.isResponse() && !request.isOneway()) {
+        if (!request.isResponse() && !request.isOneway() && !RequestSpec.takesAnyResponseForSuccess(request)) {
             outbox.write(request.reply(ResponseCode.SYSTEM_BUSY, remark), null, 0);
         }
     }

@@ -1,6 +1,7 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -109,6 +110,9 @@ final class PendingReply implements Responder {
             if (keptUntilReply) {
                 connection.releaseInFlight(this);
             }
+        } else if (filtered.code() != ResponseCode.SUCCESS && RequestSpec.takesAnyResponseForSuccess(request)) {
+            connection.outbox().release(this);
+            connection.releaseInFlight(this);
         } else {
             // The gate may have removed the body.
             connection.respond(

@@ -5,6 +5,8 @@ import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
+import io.ringmq.remoting.protocol.Language;
+import io.ringmq.remoting.protocol.RequestCode;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +131,16 @@ public record RequestSpec(
         long addedBytes = STORED_OVERHEAD_BYTES
                 + (long) SendMessageHeader.properties(send).length();
         return send.body().remaining() + addedBytes * BatchBody.count(send.body());
+    }
+
+    /**
+     * Returns whether a failure of a request must get no response. The Go client commits past a failed message after any response
+     * to its send-back, and keeps the message only if the request times out.
+     */
+    static boolean takesAnyResponseForSuccess(Command request) {
+        return request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
+                && request.language() == Language.GO
+                && !Origin.isForwarded(request);
     }
 
     /** Returns whether a request has a body although its code has {@link Trait#NO_BODY}. */
