@@ -109,7 +109,8 @@ final class RequestSpecs {
                 .read(group(GET));
         ring(INVOKE_BROKER_TO_GET_CONSUMER_STATUS, EVENT_LOOP, OPTIONAL, 10_000, BY_HANDLER, NO_BODY, LARGE_RESPONSE)
                 .read(group("group", GET), topic(GET));
-        ring(CONSUME_MESSAGE_DIRECTLY, BOUNDED, OPTIONAL, 10_000, BY_HANDLER).change(group(SUB));
+        ring(CONSUME_MESSAGE_DIRECTLY, BOUNDED, OPTIONAL, 10_000, BY_HANDLER, COPIES_MESSAGE)
+                .change(group(SUB));
         ring(GET_PRODUCER_CONNECTION_LIST, SURVEY, PREFER_LEADER, 3_000, BY_HANDLER, NO_BODY, LARGE_RESPONSE)
                 .read(cluster(GET));
         ring(GET_ALL_PRODUCER_INFO, SURVEY, NO_BODY, LARGE_RESPONSE).read(cluster(GET));

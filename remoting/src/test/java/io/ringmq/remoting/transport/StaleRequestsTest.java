@@ -20,6 +20,7 @@ class StaleRequestsTest {
         RequestCode.RESEND_DEAD_LETTER + ", BOUNDED, 1400, 1",
         RequestCode.RESEND_DEAD_LETTER + ", BOUNDED, 2000, 0",
         RequestCode.CONSUMER_SEND_MSG_BACK + ", BOUNDED, 2000, 0",
+        RequestCode.CONSUME_MESSAGE_DIRECTLY + ", BOUNDED, 2000, 0",
         RequestCode.DISMISS_DEAD_LETTER + ", BOUNDED, 6000, 1",
         RequestCode.LIST_GROUPS + ", SURVEY, 9000, 1",
         RequestCode.LIST_GROUPS + ", SURVEY, 11000, 0"

@@ -63,9 +63,13 @@ final class DeadLetterOperation implements Operation<PopReceipt, Done> {
 
     private void move(Call call, PopReceipt receipt, Outcome<Done> outcome) {
         ColdReadException.runOrRepeat(
-                () -> proposals.propose(
-                        messages.deadLetter(call.caller(), receipt),
-                        outcome.from(results -> toResult(receipt, results))),
+                () -> {
+                    // Repeated requests may have waited for a worker, and each would read and log the whole message.
+                    requireInFlight(receipt);
+                    proposals.propose(
+                            messages.deadLetter(call.caller(), receipt),
+                            outcome.from(results -> toResult(receipt, results)));
+                },
                 outcome::failed);
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.RecordingOutcome;
@@ -23,6 +24,7 @@ import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Language;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -402,6 +404,21 @@ class RenewalsTest {
         assertEquals(List.of("a"), dead.stream().map(TestRing::text).toList());
         assertEquals("t", MessageProperties.find(dead.get(0).properties(), PropertyNames.RETRY_TOPIC));
         assertEquals(1, leader.view().committedOffset("cg", "t", 0));
+    }
+
+    @Test
+    void repeatedRequestsThatWaitForAWorkerProposeOneCopyOfADeadLetter() {
+        PopReceipt receipt = receipt(pop(), 0);
+        List<RecordingOutcome<?>> outcomes = new ArrayList<>();
+        leader.beforeNextProposal(() -> leader.beforeNextProposal(() -> fail("a second copy is proposed")));
+
+        leader.onWorker(() -> {
+            outcomes.add(call.run(pops.deadLetter(), receipt));
+            outcomes.add(call.run(pops.deadLetter(), receipt));
+        });
+
+        outcomes.get(0).result();
+        outcomes.get(1).refusal(Reason.NOT_IN_FLIGHT);
     }
 
     @Test
