@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the lists of changes to topics and groups that are in flight. Each list has up to a thousand items, and sends
- * wait behind all lists that have been proposed. Thread-safe.
+ * Limits the lists of changes to topics, groups or offsets that are in flight. Each list holds up to thousands of items in
+ * the heap, and sends wait behind all lists that have been proposed. Thread-safe.
  */
 public final class ListWindow {
     public static final int MAX_LISTS = 4;
 
     private static final Refusal TIMED_OUT = new Refusal(
             Refusal.Reason.BUSY,
-            "[OVERLOAD]system busy: this list waited too long behind others and nothing was changed; send again");
+            "[OVERLOAD]system busy: this request waited too long behind others and nothing was changed; send again");
 
     private final Supplier<@Nullable Refusal> notLeading;
     private final FairWindow window;

@@ -1,6 +1,7 @@
 package io.ringmq.broker.offset;
 
 import io.ringmq.broker.call.ColdReadException;
+import io.ringmq.broker.call.ListWindow;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
@@ -49,7 +50,7 @@ public final class OffsetFeature implements Feature {
     private final TopicTable versions;
     private final OffsetOperations offsets;
     private final LeaderForwarder forwarder;
-    private final UnaryOperator<RequestHandler> afterCommits;
+    private final UnaryOperator<RequestHandler> asReset;
     private final StandbyQueueResolver standbyQueue;
     private final UnaryOperator<RequestHandler> surveyAfterCommits;
     private final OffsetResetHandler resetHandler;
@@ -81,7 +82,11 @@ public final class OffsetFeature implements Feature {
         forwarder = ring.forwarder();
         standbyQueue = new StandbyQueueResolver(view);
         surveyAfterCommits = handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler);
-        afterCommits = handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.BOUNDED, handler);
+        // A reset may wait for the archive, so it shares no window with the lists of topics and groups.
+        ListWindow resets =
+                new ListWindow(proposals::notLeading, runtime.uptimeMs(), runtime.workers(), runtime.timer());
+        asReset = handler -> OffsetWire.afterCommits(
+                commits, runtime.workers(), Cost.BOUNDED, resets.limit(ColdReadException.repeating(handler)));
         OffsetResetBatcher batcher =
                 new OffsetResetBatcher(proposals, topics.creations().catalogBudgets(), arrivals, runtime.workers());
         resetHandler = new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts);
@@ -100,10 +105,8 @@ public final class OffsetFeature implements Feature {
         table.on(RequestCode.GET_MIN_OFFSET, this::handleSearch, standbyQueue::resolving);
         table.on(RequestCode.GET_EARLIEST_MSG_STORETIME, this::earliestStoreTime, standbyQueue::resolving);
         table.on(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, this::handleSearch, standbyQueue::resolving);
-        table.on(
-                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
-                afterCommits.apply(ColdReadException.repeating(resetHandler::reset)));
-        table.on(RequestCode.CLONE_GROUP_OFFSET, afterCommits.apply(ColdReadException.repeating(copyHandler::copy)));
+        table.on(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, asReset.apply(resetHandler::reset));
+        table.on(RequestCode.CLONE_GROUP_OFFSET, asReset.apply(copyHandler::copy));
         table.on(RequestCode.QUERY_CORRECTION_OFFSET, surveyAfterCommits.apply(this::slowest));
         table.on(RequestCode.GET_ALL_CONSUMER_OFFSET, surveyAfterCommits.apply(this::allOffsets));
         table.on(RequestCode.GET_ALL_DELAY_OFFSET, this::delayOffsets);

@@ -1,5 +1,6 @@
 package io.ringmq.broker.topic;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -9,6 +10,8 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.Reply;
 import io.ringmq.remoting.body.TopicBodies.DeleteListBody;
 import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.OffsetHeaders.CloneGroupOffsetHeader;
+import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -27,6 +30,11 @@ class ListWindowTest {
                 .withBody(new DeleteListBody(List.of(topic), List.of(), true).encode());
     }
 
+    private static Command reset(String group) {
+        return Command.request(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, new ResetOffsetHeader(group, "t", -1, null, 0, true));
+    }
+
     private Reply send(Command request) {
         Reply reply = new Reply(ring.connection);
         Objects.requireNonNull(ring.ring().handlers().find(request.code()))
@@ -35,16 +43,16 @@ class ListWindowTest {
         return reply;
     }
 
-    private void whileInFlight(int lists, Runnable action) {
-        ring.beforeNextProposal(lists == 1 ? action : () -> whileInFlight(lists - 1, action));
-        send(deletion("other"));
+    private void whileInFlight(Command request, int count, Runnable action) {
+        ring.beforeNextProposal(count == 1 ? action : () -> whileInFlight(request, count - 1, action));
+        send(request);
     }
 
     @Test
     void aListWaitsForOthersAndChangesNothingIfItTimesOut() {
         ring.createTopic("direct", 1);
         ring.createTopic("forwarded", 1);
-        ring.onWorker(() -> whileInFlight(ListWindow.MAX_LISTS, () -> {
+        ring.onWorker(() -> whileInFlight(deletion("other"), ListWindow.MAX_LISTS, () -> {
             replies.add(send(deletion("direct")));
             replies.add(send(LeaderFields.redirectable(deletion("forwarded"))));
             replies.add(send(deletion("t").withBody(new byte[] {'['})));
@@ -56,6 +64,26 @@ class ListWindowTest {
         replies.get(2).response(ResponseCode.INVALID_PARAMETER);
         assertNull(ring.view().topic("direct"));
         assertNotNull(ring.view().topic("forwarded"));
+    }
+
+    @Test
+    void resetsAndCopiesOfOffsetsWaitForOtherResets() {
+        ring.createTopic("t", 1);
+        send(reset("busy")).response(ResponseCode.SUCCESS);
+        Command copy =
+                Command.request(RequestCode.CLONE_GROUP_OFFSET, new CloneGroupOffsetHeader("busy", "copy", "t", true));
+        ring.onWorker(() -> whileInFlight(reset("busy"), ListWindow.MAX_LISTS, () -> {
+            replies.add(send(reset("direct")));
+            replies.add(send(LeaderFields.redirectable(reset("forwarded"))));
+            replies.add(send(LeaderFields.redirectable(copy)));
+            ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
+        }));
+        replies.get(0).response(ResponseCode.SUCCESS);
+        replies.get(1).response(ResponseCode.SYSTEM_BUSY);
+        replies.get(2).response(ResponseCode.SYSTEM_BUSY);
+        assertEquals(0, ring.view().committedOffset("direct", "t", 0));
+        assertEquals(-1, ring.view().committedOffset("forwarded", "t", 0));
+        assertEquals(-1, ring.view().committedOffset("copy", "t", 0));
     }
 
     @Test
