@@ -285,7 +285,7 @@ final class CatalogEndpoints {
             if (!(done.isEmpty() ? RequestScopedClient.requireAllowed(reply) : reply).succeeded()) {
                 String detail = ring + ": " + reply.remark()
                         + (done.isEmpty() ? "" : "; the offsets in " + String.join(", ", done) + " were reset");
-                throw reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                throw reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE || reply.isOverloaded()
                         ? ApiException.unavailable(detail)
                         : ApiException.refused(detail);
             }

@@ -41,12 +41,17 @@ public record NodeReply(int code, String remark, Map<String, String> fields, Byt
         return code == ResponseCode.SUCCESS;
     }
 
+    /** Returns whether the node was too busy for the request. A full budget has the same code, but needs an operator. */
+    public boolean isOverloaded() {
+        return code == ResponseCode.SYSTEM_BUSY && remark.startsWith("[OVERLOAD]");
+    }
+
     /**
      * Returns the API error for a change that failed in a ring. If the error is "unavailable", the ring may have
      * applied the change anyway.
      */
     public ApiException failure(String ring) {
-        return switch (code) {
+        return switch (isOverloaded() ? ResponseCode.SERVICE_NOT_AVAILABLE : code) {
             case ResponseCode.NO_PERMISSION -> ApiException.forbidden(remark);
             case ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.SYSTEM_ERROR ->
                 ApiException.unavailable(ring + ": " + remark);

@@ -37,6 +37,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests actions in a cluster of two rings, a and b, that respond differently. */
 class ClusterChangeTest {
@@ -306,6 +308,16 @@ class ClusterChangeTest {
                         client(),
                         params("{'group':'g','messages':[{'ring':'a','position':1},{'ring':'a','position':2}]}"));
         assertEquals(List.of("a 9154"), sentRequests);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[OVERLOAD]system busy, 503", "the budget is full, 409"})
+    void onlyTheRefusalOfAnOverloadedRingIsReportedAsTemporary(String remark, int status) {
+        rings.put("a", request -> request.reply(ResponseCode.SYSTEM_BUSY, remark));
+        DeadLetterActions actions = new DeadLetterActions(() -> 7, uptimeMs::get);
+        ApiException failure =
+                assertThrows(ApiException.class, () -> actions.resendAll(client(), params("{'group':'g'}")));
+        assertEquals(status, failure.status());
     }
 
     @Test
