@@ -70,6 +70,8 @@
     <test.heap>1g</test.heap>
     <!-- Unit tests end before the optimizing compiler has paid for its processor time; long runs use it. -->
     <test.compilerLevel>1</test.compilerLevel>
+    <!-- Modules whose tests compute on one thread say Serial, which takes less processor time. -->
+    <test.collector>G1</test.collector>
     <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>
@@ -299,7 +301,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-Xmx${test.heap} -XX:TieredStopAtLevel=${test.compilerLevel} -XX:MaxDirectMemorySize=1g -Dcom.google.protobuf.use_unsafe_pre22_gencode</argLine>
+          <argLine>-Xmx${test.heap} -XX:+Use${test.collector}GC -XX:TieredStopAtLevel=${test.compilerLevel} -XX:MaxDirectMemorySize=1g -Dcom.google.protobuf.use_unsafe_pre22_gencode</argLine>
           <systemPropertyVariables>
             <ringmq.sim.seed>${ringmq.sim.seed}</ringmq.sim.seed>
             <ringmq.sim.cycles>${ringmq.sim.cycles}</ringmq.sim.cycles>

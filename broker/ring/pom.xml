@@ -11,6 +11,10 @@
   <artifactId>ringmq-ring</artifactId>
   <name>RingMQ :: broker :: ring</name>
 
+  <properties>
+    <test.collector>Serial</test.collector>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft</artifactId></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup</artifactId></dependency>

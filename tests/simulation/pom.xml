@@ -11,6 +11,10 @@
   <artifactId>ringmq-simulation</artifactId>
   <name>RingMQ :: simulation</name>
 
+  <properties>
+    <test.collector>Serial</test.collector>
+  </properties>
+
   <!-- All sources are tests. The dependencies have the default scope, so that scripts/simulate finds them in target/lib. -->
   <dependencies>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-ring</artifactId></dependency>
@@ -32,7 +36,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} -XX:TieredStopAtLevel=${test.compilerLevel} -Dcom.google.protobuf.use_unsafe_pre22_gencode @src/test/resources/deterministic.flags</argLine>
+          <argLine>-Xmx${test.heap} -XX:+Use${test.collector}GC -XX:TieredStopAtLevel=${test.compilerLevel} -Dcom.google.protobuf.use_unsafe_pre22_gencode @src/test/resources/deterministic.flags</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class DeterministicJvmTest {
     private static final String PREFIX = "digest ";
@@ -40,6 +41,7 @@ class DeterministicJvmTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
     void aSeedGivesTheSameTraceInEveryJvmWhateverRanBefore() throws IOException {
         Process fresh = start("1");
         try {

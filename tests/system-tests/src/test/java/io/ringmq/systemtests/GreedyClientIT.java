@@ -10,6 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * The greedy faults make their own assertions: no node exits, all nodes can restart, and other clients are still
  * served.
  */
+@LongRun
 @Isolated("its floods take all processors, and its bystander has a deadline")
 class GreedyClientIT {
     /** A sample of each stage: requests that use the ring, fill its tables, list them and delete them. */
@@ -24,7 +25,6 @@ class GreedyClientIT {
                     + "|grpc-send-body|grpc-pull-bodies|grpc-receive-idle|grpc-heartbeats)$");
 
     @Test
-    @LongRun
     void aSmallHeapHoldsFullBudgetsAndFloodsOfBothPortsAtOnce() {
         Campaigns.run("chaos-greedy-at-once", List.of(FaultKind.GREEDY_AT_ONCE), BOTH_PORTS);
     }
@@ -35,13 +35,11 @@ class GreedyClientIT {
     }
 
     @Test
-    @LongRun
     void aGreedyUserHarmsNobodyElse() {
         Campaigns.run("chaos-greedy", List.of(FaultKind.GREEDY));
     }
 
     @Test
-    @LongRun
     void aGreedyClientOfAnOpenClusterHarmsNobodyElse() {
         Campaigns.run("chaos-greedy-open", List.of(FaultKind.GREEDY_OPEN));
     }

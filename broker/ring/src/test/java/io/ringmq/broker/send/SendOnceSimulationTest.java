@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 class SendOnceSimulationTest {
     private static final int DEFAULT_SEED = 20_261_120;
-    private static final int DEFAULT_CYCLES = 2_000;
+    private static final int DEFAULT_CYCLES = Boolean.getBoolean("ringmq.long") ? 2_000 : 500;
     private static final int STEPS = 400;
     private static final int MAX_IN_FLIGHT = 6;
     private static final List<String> TOPICS = List.of("t", "u");

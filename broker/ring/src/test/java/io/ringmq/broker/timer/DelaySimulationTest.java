@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class DelaySimulationTest {
     private static final int DEFAULT_SEED = 20_261_219;
-    private static final int DEFAULT_CYCLES = 2_000;
+    private static final int DEFAULT_CYCLES = Boolean.getBoolean("ringmq.long") ? 2_000 : 500;
     private static final int STEPS = 40;
     private static final int LEVELS = 4;
     private static final List<String> TABLES = List.of("1s 2s 3s 4s", "4s 3s 2s 1s", "2s 2s", "1s");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class TransactionCheckSimulationTest {
     private static final int DEFAULT_SEED = 4711;
-    private static final int DEFAULT_CYCLES = 500;
+    private static final int DEFAULT_CYCLES = Boolean.getBoolean("ringmq.long") ? 500 : 125;
     private static final int STEPS = 150;
     private static final int MAX_CHECKS = 15;
     private static final long TIMEOUT_MS = 6_000;
