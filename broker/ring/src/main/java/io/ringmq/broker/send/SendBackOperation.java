@@ -115,8 +115,8 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
     }
 
     /**
-     * Searches the archive only for a dead letter, because that may fetch a block of each queue. A consumer that asks
-     * for a retry sends a copy itself after a refusal.
+     * Searches the archive only if necessary, because that may fetch a block of each queue. Most consumers that ask for
+     * a retry send a copy themselves after a refusal.
      */
     private WireMessage original(Call call, SendBackRequest request) {
         String topic = request.topic();
@@ -124,7 +124,7 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
         ByteBuffer bytes = stored.at(topic, physicalOffset);
         if (bytes == null
                 && topic != null
-                && request.delayLevel() < 0
+                && (request.delayLevel() < 0 || !request.sendsCopy())
                 && queues.isOnlyArchived(topic, physicalOffset)) {
             rights.require(call, topic, Action.SUB);
             QueueEntry archived = queues.archivedAt(topic, physicalOffset);

@@ -10,17 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param maxReconsumeTimes the number of attempts before the dead-letter topic; null for the group's setting
  * @param topic the message's topic, used to find its row if the log no longer has it; null if the consumer does not
  *     send it
+ * @param sendsCopy whether the consumer sends a copy of the message itself after a refusal
  */
 public record SendBackRequest(
         String consumerGroup,
         long physicalOffset,
         int delayLevel,
         @Nullable Integer maxReconsumeTimes,
-        @Nullable String topic) {
+        @Nullable String topic,
+        boolean sendsCopy) {
 
     /** Creates a request without a topic. */
     public SendBackRequest(
             String consumerGroup, long physicalOffset, int delayLevel, @Nullable Integer maxReconsumeTimes) {
-        this(consumerGroup, physicalOffset, delayLevel, maxReconsumeTimes, null);
+        this(consumerGroup, physicalOffset, delayLevel, maxReconsumeTimes, null, true);
     }
 }

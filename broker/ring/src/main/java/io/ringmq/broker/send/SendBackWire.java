@@ -6,6 +6,7 @@ import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.forward.Forwarding;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
@@ -23,7 +24,8 @@ final class SendBackWire implements Forwarding<SendBackRequest, Done> {
                     header.physicalOffset(),
                     header.delayLevel(),
                     header.maxReconsumeTimes(),
-                    header.originTopic());
+                    header.originTopic(),
+                    request.language() != Language.GO);
             sendBacks.run(call, sendBack, success(call));
         };
     }

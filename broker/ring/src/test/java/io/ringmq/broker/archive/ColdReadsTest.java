@@ -33,6 +33,8 @@ import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.HeaderEncoding;
+import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.inspect.MessageView;
@@ -44,6 +46,7 @@ import io.ringmq.store.queue.QueueEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -237,6 +240,35 @@ class ColdReadsTest {
         assertEquals(
                 List.of("42 " + "x".repeat(1_000)),
                 node.ring.messages(TopicNames.deadLetter("cg")).stream()
+                        .map(TestRing::text)
+                        .toList());
+    }
+
+    @Test
+    void anArchivedMessageIsRetriedForAGoConsumerWhichSendsNoCopyItself() {
+        Map<String, String> fields = Command.request(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        new ConsumerSendMessageBackHeader(
+                                entries.get(42).physicalOffset(), "cg", 0, null, "t", false, 16))
+                .fields();
+        node.ring
+                .handle(new Command(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        Language.GO,
+                        317,
+                        1,
+                        0,
+                        null,
+                        fields,
+                        Command.EMPTY_BODY,
+                        HeaderEncoding.BINARY))
+                .response(ResponseCode.SUCCESS);
+
+        node.timer.advance(60_000);
+
+        assertEquals(
+                List.of("42 " + "x".repeat(1_000)),
+                node.ring.messages(TopicNames.retry("cg")).stream()
                         .map(TestRing::text)
                         .toList());
     }
