@@ -43,7 +43,8 @@ public record NodeReply(int code, String remark, Map<String, String> fields, Byt
 
     /** Returns whether the node was too busy for the request. A full budget has the same code, but needs an operator. */
     public boolean isOverloaded() {
-        return code == ResponseCode.SYSTEM_BUSY && remark.startsWith("[OVERLOAD]");
+        return code == ResponseCode.SYSTEM_BUSY
+                && (remark.startsWith("[OVERLOAD]") || remark.startsWith("[REJECTREQUEST]"));
     }
 
     /**

@@ -311,7 +311,7 @@ class ClusterChangeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"[OVERLOAD]system busy, 503", "the budget is full, 409"})
+    @CsvSource({"[OVERLOAD]system busy, 503", "[REJECTREQUEST]system busy, 503", "the budget is full, 409"})
     void onlyTheRefusalOfAnOverloadedRingIsReportedAsTemporary(String remark, int status) {
         rings.put("a", request -> request.reply(ResponseCode.SYSTEM_BUSY, remark));
         DeadLetterActions actions = new DeadLetterActions(() -> 7, uptimeMs::get);

@@ -57,7 +57,7 @@ public final class AccessFeature implements Feature {
     private static final long RETRY_MS = 100;
     private static final int MAX_CHANGES = 1_024;
     private static final long CHANGE_TIMEOUT_MS = 2_500;
-    private static final String BUSY = "too many changes of users are in progress; try again";
+    private static final String BUSY = "[OVERLOAD]system busy: too many changes of users are in progress; try again";
 
     /** Only the first is in flight, because even a small change writes the user with all its policies. */
     private final Queue<QueuedChange> changes = new ArrayDeque<>();
