@@ -132,10 +132,12 @@ final class DeliveryTracker {
         private final List<String> handles;
         private final long respondedMs = runtime.nowMs();
         private volatile boolean hasArrived;
+        private volatile int unreleased;
 
         Pending(GrpcCall call, ReceiveMessageRequest request, List<String> handles) {
             this.call = call;
             this.handles = handles;
+            unreleased = handles.size();
             ring = request.getMessageQueue().getBroker().getName();
             group = request.getGroup().getName();
             topic = request.getMessageQueue().getTopic().getName();
@@ -161,19 +163,34 @@ final class DeliveryTracker {
         }
 
         /**
-         * Releases the messages of a lost response, unless an earlier response may have delivered them. In that case
+         * Releases the messages of a lost response, unless another response may have delivered them. In that case
          * they are delivered to the same consumer again, and to no other.
          */
         private void lost() {
             DeliveryId handout = GrpcReceiptHandle.parse(handles.get(0), group, topic)
                     .receipt()
                     .deliveryId();
-            if (isRenewed
+            if (isRenewed && handout.inOrder()) {
+                releaseBackwards(handout);
+            } else if (isRenewed
                     && Renewal.mayBeReplayed(handout, runtime.clock().millis() - (runtime.nowMs() - respondedMs))) {
                 inFlight.end();
             } else {
-                run(releasing, requestFor(handles), "released");
+                run(releasing, requestFor(handles), "released", inFlight::end);
             }
+        }
+
+        /** Releases one message at a time, so that a replay of what remains after a failure has no gap. */
+        private void releaseBackwards(DeliveryId handout) {
+            int last = unreleased - 1;
+            if (last < 0 || Renewal.mayBeReplayed(handout, runtime.clock().millis())) {
+                inFlight.end();
+                return;
+            }
+            run(releasing, requestFor(List.of(handles.get(last))), "released", () -> {
+                unreleased = last;
+                releaseBackwards(handout);
+            });
         }
 
         private void written() {
@@ -186,7 +203,7 @@ final class DeliveryTracker {
                             .isEmpty()) {
                 inFlight.end();
             } else if (hasArrived) {
-                run(renewing, lasts, "renewed");
+                run(renewing, lasts, "renewed", inFlight::end);
             } else {
                 call.carrier().confirmRead(isRead -> {
                     hasArrived = isRead;
@@ -207,12 +224,13 @@ final class DeliveryTracker {
             return request.build();
         }
 
-        private void run(RingTask<AckMessageRequest, Status> task, AckMessageRequest request, String action) {
+        private void run(
+                RingTask<AckMessageRequest, Status> task, AckMessageRequest request, String action, Runnable next) {
             task.run(
                     call.followUp(runtime.nowMs() + TIMEOUT_MS),
                     ring,
                     request,
-                    Statuses.outcome(ok -> inFlight.end(), status -> {
+                    Statuses.outcome(ok -> next.run(), status -> {
                         warnings.warn("messages of group " + group + " are not " + action
                                 + " yet, and may come again later: " + status.getMessage());
                         after(CHECK_INTERVAL_MS);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -36,7 +37,7 @@ import java.util.function.Predicate;
  *  is larger than its client can receive        moved to the dead-letter topic
  *  does not fit into the response               released
  *  follows a refused dead letter in order       released
- *  was popped for a call that has ended         released, unless an earlier response may have delivered it
+ *  was popped for a call that has ended         released, unless another response may have delivered it
  * </pre>
  */
 final class PopDelivery {
@@ -51,8 +52,11 @@ final class PopDelivery {
     /** The messages that are not known to have become dead letters, although they should. */
     private final Set<PopReceipt> refused = ConcurrentHashMap.newKeySet();
 
-    /** True if the consumer may already have received the messages. */
-    private final boolean isRepeated;
+    /** The ordered messages of a push consumer that are left out of the response, and have yet to be released. */
+    private final Set<PopReceipt> leftOut = ConcurrentHashMap.newKeySet();
+
+    /** Tells whether another response may have delivered the messages by now. */
+    private final BooleanSupplier mayBeReplayed;
 
     /**
      * A popped message.
@@ -66,11 +70,11 @@ final class PopDelivery {
             ReceiveMessageRequest request,
             PopRequest pop,
             PopResult.Popped result,
-            boolean isRepeated,
+            BooleanSupplier mayBeReplayed,
             ThrottledLog warnings) {
         this.call = call;
         this.pop = pop;
-        this.isRepeated = isRepeated;
+        this.mayBeReplayed = mayBeReplayed;
         this.warnings = warnings;
         pops = call.feature(PopFeature.class);
         filter = ConsumerRequests.tagPredicate(request.getFilterExpression(), pop.topic());
@@ -104,15 +108,21 @@ final class PopDelivery {
     }
 
     /**
-     * Pauses the refused dead letters before an index, and releases the messages that would overtake them. It goes
-     * backwards, one message at a time, so that a replay of what remains has no gap.
+     * Pauses the refused dead letters before an index, and releases the messages that are left out or would overtake
+     * them. It goes backwards, one message at a time, so that a replay of what remains has no gap.
      */
     private void withholdAndComplete(int end, Outcome<List<Message>> outcome) {
-        for (int i = end - 1; i >= 0 && !refused.isEmpty(); i--) {
+        if (isLeftToReplay()) {
+            outcome.done(List.of());
+            return;
+        }
+        for (int i = end - 1; i >= 0 && !(refused.isEmpty() && leftOut.isEmpty()); i--) {
             int index = i;
             Popped delivery = messages.get(i);
             boolean pauses = refused.contains(delivery.receipt);
-            if (pauses || (followsRefused(delivery.receipt) && responseBatch.remove(delivery.message))) {
+            if (pauses
+                    || leftOut.contains(delivery.receipt)
+                    || (followsRefused(delivery.receipt) && responseBatch.remove(delivery.message))) {
                 release(
                         delivery,
                         pauses ? PopLimits.DEAD_LETTER_PAUSE_MS : 0,
@@ -121,6 +131,10 @@ final class PopDelivery {
             }
         }
         responseBatch.complete(outcome);
+    }
+
+    private boolean isLeftToReplay() {
+        return !call.canRespond() && mayBeReplayed.getAsBoolean();
     }
 
     private boolean followsRefused(PopReceipt receipt) {
@@ -132,7 +146,7 @@ final class PopDelivery {
 
     private Optional<Consumer<Outcome<Done>>> addOrSettle(Popped delivery) {
         if (!call.canRespond()) {
-            return isRepeated ? Optional.empty() : Optional.of(settled -> release(delivery, 0, settled));
+            return isLeftToReplay() ? Optional.empty() : leaveOut(delivery);
         }
         if (!filter.test(delivery.message)) {
             return Optional.of(settled -> call.run(pops.acknowledge(), delivery.receipt, settled));
@@ -142,13 +156,21 @@ final class PopDelivery {
         }
         return switch (responseBatch.add(delivery.message, system -> stamp(delivery, system))) {
             case ADDED -> Optional.empty();
-            case FULL -> Optional.of(settled -> release(delivery, 0, settled));
+            case FULL -> leaveOut(delivery);
             case UNREADABLE -> {
                 warnings.warn(responseBatch.unreadableReason(delivery.message) + "; it becomes a dead letter of group "
                         + pop.group());
                 yield Optional.of(settled -> deadLetter(delivery, settled));
             }
         };
+    }
+
+    private Optional<Consumer<Outcome<Done>>> leaveOut(Popped delivery) {
+        if (pop.inOrder() && !pop.holder().isEmpty()) {
+            leftOut.add(delivery.receipt);
+            return Optional.empty();
+        }
+        return Optional.of(settled -> release(delivery, 0, settled));
     }
 
     private int maxRetries() {

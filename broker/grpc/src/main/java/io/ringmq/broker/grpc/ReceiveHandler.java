@@ -19,6 +19,7 @@ import io.ringmq.remoting.transport.ThrottledLog;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,9 +104,9 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
             PopRequest pop,
             Outcome<List<ReceiveMessageResponse>> outcome) {
         Outcome<PopResult.Popped> delivering = outcome.after(some -> {
-            boolean isRepeated = request.getAutoRenew()
+            BooleanSupplier mayBeReplayed = () -> request.getAutoRenew()
                     && Renewal.mayBeReplayed(some.batches().get(0).deliveryId(), clock.millis());
-            new PopDelivery(call, request, pop, some, isRepeated, withheld).start(outcome.from(this::responses));
+            new PopDelivery(call, request, pop, some, mayBeReplayed, withheld).start(outcome.from(this::responses));
         });
         return new Outcome.Step<>(outcome) {
             @Override
