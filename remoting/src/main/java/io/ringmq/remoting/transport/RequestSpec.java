@@ -138,13 +138,20 @@ public record RequestSpec(
      * to its send-back, and keeps the message only if the request times out.
      */
     static boolean takesAnyResponseForSuccess(Command request) {
-        return request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
-                && request.language() == Language.GO
-                && !Origin.isForwarded(request);
+        return isGoSendBack(request) && !Origin.isForwarded(request);
     }
 
-    /** Returns whether a request has a body although its code has {@link Trait#NO_BODY}. */
+    /**
+     * Returns whether a request has a body although its code has {@link Trait#NO_BODY}. Go clients before 2.1.1 attach the
+     * message's body to a send-back, so that body is expected.
+     */
     public static boolean hasUnexpectedBody(Command request) {
-        return request.body().remaining() > IGNORED_BODY_BYTES && has(request.code(), Trait.NO_BODY);
+        return request.body().remaining() > IGNORED_BODY_BYTES
+                && has(request.code(), Trait.NO_BODY)
+                && !isGoSendBack(request);
+    }
+
+    private static boolean isGoSendBack(Command request) {
+        return request.code() == RequestCode.CONSUMER_SEND_MSG_BACK && request.language() == Language.GO;
     }
 }

@@ -50,11 +50,27 @@ class RefusedSendBackTest {
         return response.isDone();
     }
 
+    private int responseCode(Command request) {
+        return link.finish(link.client.invoke(request, 3_000)).join().code();
+    }
+
     @Test
     void aGoClientGetsOnlyTheResponseToAStoredSendBack() {
         assertFalse(getsResponse(sendBack(Language.GO, ResponseCode.SYSTEM_BUSY)));
         assertFalse(getsResponse(sendBack(Language.GO, ResponseCode.SYSTEM_ERROR)));
         assertTrue(getsResponse(sendBack(Language.GO, ResponseCode.SUCCESS)));
+    }
+
+    @Test
+    void onlyAGoClientMayAttachTheMessagesBody() {
+        byte[] body = new byte[RequestSpec.IGNORED_BODY_BYTES + 1];
+        Command ofGo = sendBack(Language.GO, ResponseCode.SUCCESS).withBody(body);
+        Command ofJava = sendBack(Language.JAVA, ResponseCode.SUCCESS).withBody(body);
+
+        assertEquals(ResponseCode.SUCCESS, responseCode(ofGo));
+        assertEquals(
+                ResponseCode.SUCCESS, responseCode(Origin.of(null, "client:1").stamp(ofGo)));
+        assertEquals(ResponseCode.INVALID_PARAMETER, responseCode(ofJava));
     }
 
     @Test
@@ -74,9 +90,6 @@ class RefusedSendBackTest {
         for (int i = 0; i < 2_000; i++) {
             var unused = link.finish(link.client.invoke(sendBack(Language.GO, ResponseCode.SYSTEM_BUSY), 20));
         }
-        Command stored = sendBack(Language.GO, ResponseCode.SUCCESS);
-        assertEquals(
-                ResponseCode.SUCCESS,
-                link.finish(link.client.invoke(stored, 3_000)).join().code());
+        assertEquals(ResponseCode.SUCCESS, responseCode(sendBack(Language.GO, ResponseCode.SUCCESS)));
     }
 }
