@@ -40,6 +40,9 @@ final class DeliveryTracker {
     private static final long FIRST_CHECK_MS = 250;
     private static final long CHECK_INTERVAL_MS = 1_000;
 
+    /** The pause after a failed release of an ordered message. Its batch can be released only briefly, and blocks its queue. */
+    private static final long ORDERED_RETRY_MS = 100;
+
     /** The timeout of one attempt to renew or release. */
     private static final long TIMEOUT_MS = 3_000;
 
@@ -176,7 +179,7 @@ final class DeliveryTracker {
                     && Renewal.mayBeReplayed(handout, runtime.clock().millis() - (runtime.nowMs() - respondedMs))) {
                 inFlight.end();
             } else {
-                run(releasing, requestFor(handles), "released", inFlight::end);
+                run(releasing, requestFor(handles), "released", CHECK_INTERVAL_MS, inFlight::end);
             }
         }
 
@@ -187,7 +190,7 @@ final class DeliveryTracker {
                 inFlight.end();
                 return;
             }
-            run(releasing, requestFor(List.of(handles.get(last))), "released", () -> {
+            run(releasing, requestFor(List.of(handles.get(last))), "released", ORDERED_RETRY_MS, () -> {
                 unreleased = last;
                 releaseBackwards(handout);
             });
@@ -203,7 +206,7 @@ final class DeliveryTracker {
                             .isEmpty()) {
                 inFlight.end();
             } else if (hasArrived) {
-                run(renewing, lasts, "renewed", inFlight::end);
+                run(renewing, lasts, "renewed", CHECK_INTERVAL_MS, inFlight::end);
             } else {
                 call.carrier().confirmRead(isRead -> {
                     hasArrived = isRead;
@@ -225,7 +228,11 @@ final class DeliveryTracker {
         }
 
         private void run(
-                RingTask<AckMessageRequest, Status> task, AckMessageRequest request, String action, Runnable next) {
+                RingTask<AckMessageRequest, Status> task,
+                AckMessageRequest request,
+                String action,
+                long retryMs,
+                Runnable next) {
             task.run(
                     call.followUp(runtime.nowMs() + TIMEOUT_MS),
                     ring,
@@ -233,7 +240,7 @@ final class DeliveryTracker {
                     Statuses.outcome(ok -> next.run(), status -> {
                         warnings.warn("messages of group " + group + " are not " + action
                                 + " yet, and may come again later: " + status.getMessage());
-                        after(CHECK_INTERVAL_MS);
+                        after(retryMs);
                     }));
         }
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -85,7 +86,7 @@ class OrderedReleaseTest {
     @ParameterizedTest
     @EnumSource
     void aReplayAfterAFailedReleaseHasNoGap(Closed closed) {
-        loseBatch(closed, () -> ring.beforeNextProposal(this::refuseProposals));
+        loseBatch(closed, () -> ring.beforeNextProposal(() -> refuseProposals(Integer.MAX_VALUE)));
         ring.beforeNextProposal(() -> {});
 
         assertEquals("abc", bodies());
@@ -102,8 +103,18 @@ class OrderedReleaseTest {
         assertEquals("abc", bodies());
     }
 
-    private void refuseProposals() {
-        ring.beforeNextProposal(this::refuseProposals);
+    @Test
+    void refusedReleasesAreRetriedWhileTheBatchIsYoung() {
+        loseBatch(Closed.DURING_RESPONSE, () -> refuseProposals(5));
+        request.setAttemptId("second");
+
+        assertEquals("abcd", bodies());
+    }
+
+    private void refuseProposals(int count) {
+        if (count > 1) {
+            ring.beforeNextProposal(() -> refuseProposals(count - 1));
+        }
         throw new RefusedException(Refusal.Reason.FAILED, "refused by the test");
     }
 
