@@ -119,6 +119,10 @@ class UpgradeIT {
             lead(0);
             restart(2, current);
             copy(2, current);
+            lead(0);
+            Outcome withOldLeader = admin.run("finalize", "--yes");
+            assertEquals(1, withOldLeader.exitCode(), withOldLeader.toString());
+            assertTrue(withOldLeader.err().contains("upgrade all nodes first"), withOldLeader.toString());
             lead(2);
             copy(1, old);
             Outcome refused = admin.run("finalize");

@@ -153,6 +153,11 @@ public record RingStatus(String name, List<ReplicaReport> replicas) {
                 .filter(highest -> highest > level().orElseThrow());
     }
 
+    /** Returns whether any replica supports a feature level above the given one. */
+    public boolean anySupportsAbove(int level) {
+        return releases().anyMatch(release -> release.maxLevel() > level);
+    }
+
     private Stream<ReplicaRelease> releases() {
         return statuses().map(ReplicaStatusBody::release).filter(Objects::nonNull);
     }

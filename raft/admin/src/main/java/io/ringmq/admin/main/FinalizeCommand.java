@@ -96,6 +96,11 @@ final class FinalizeCommand implements Callable<Integer> {
 
     private int targetLevel(RingStatus ringStatus) {
         int highest = leaderRelease(ringStatus).maxLevel();
+        if (level == null && ringStatus.anySupportsAbove(highest)) {
+            throw new ClusterAdminException("the leader of " + ringStatus.name()
+                    + " runs an older release than another node, and supports feature levels only up to " + highest
+                    + "; upgrade all nodes first");
+        }
         return level == null ? highest : level;
     }
 
