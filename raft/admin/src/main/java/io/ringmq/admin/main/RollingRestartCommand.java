@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Example: raft-admin rolling-restart --command 'ssh {host} systemctl restart ringmq' --key-file admin.key"
+            "Example: raft-admin rolling-restart --command 'ssh {host} systemctl restart ringmq-broker'"
+                    + " --key-file admin.key"
         })
 final class RollingRestartCommand implements Callable<Integer> {
     private final CommandContext context;

@@ -79,7 +79,7 @@ public final class NodeMaintenance {
         List<String> left = new ArrayList<>();
         for (RingStatus ring : rings) {
             if (ring.leader().isEmpty()) {
-                left.add(ring.name() + " has no leader that answers");
+                left.add(ring.name() + " has no new leader yet");
             }
         }
         Node.find(rings, id).leads().forEach(ring -> left.add(id + " leads " + ring));
