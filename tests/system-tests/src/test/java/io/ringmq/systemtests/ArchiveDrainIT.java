@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Prints how fast a group drains a topic from the archive and from the log while producers write at half the ring's
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * {@code -Dringmq.drain.runs} the number of drains. Each request to the store takes 30 ms longer, or {@code -Dringmq.drain.latencyMs}.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class ArchiveDrainIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int MESSAGES = Integer.getInteger("ringmq.drain.mib", 128) << 10;

@@ -47,11 +47,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Two topics with different retentions in one ring with a short log, a real S3 server, and leaders that are killed. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class ArchiveIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Duration SHORT = Duration.ofSeconds(20);

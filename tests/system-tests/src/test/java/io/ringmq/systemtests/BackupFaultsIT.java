@@ -19,11 +19,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that each fault of a store is reported with its cause, and that none makes a restore wrong. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class BackupFaultsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

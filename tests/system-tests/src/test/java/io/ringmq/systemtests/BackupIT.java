@@ -14,11 +14,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Destroys all nodes of a ring under every kind of traffic, and restores it from a real S3 server at other addresses. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class BackupIT {
     private static final Duration MAX_LOSS = Duration.ofSeconds(15);
 

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Short campaigns, each fault once; {@code scripts/chaos} runs long ones. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class ChaosIT {
 
     /** One fault of each kind in one cluster. The power failure is left out where loop devices are missing. */

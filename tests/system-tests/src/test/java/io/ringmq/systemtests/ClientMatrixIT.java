@@ -41,9 +41,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Measures what applications see during faults. Every supported client sends and consumes in every mode concurrently,
@@ -52,8 +51,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * <p>With {@code -Dringmq.long=true} each fault lasts longer than clients cache a route; without it a sample runs.
  * docs/development/testing.md lists the properties that select clients and columns.
  */
-@Order(1)
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class ClientMatrixIT {
     private static final boolean WHOLE = "whole".equals(System.getProperty("ringmq.matrix"));
     private static final boolean LONG = WHOLE || LongRun.ENABLED;
@@ -76,7 +74,7 @@ class ClientMatrixIT {
     /** The time in which the sends of the previous state end. A fault that interrupted them would count there. */
     private static final Duration BEFORE_FAULT = Duration.ofMillis(500);
 
-    /** The sample shares the processors with other tests. */
+    /** The sample shares the processors with the rest of the build. */
     private static final long SLACK_MS = LONG ? 0 : 3_000;
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);

@@ -24,10 +24,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.testcontainers.DockerClientFactory;
 
 /** A ring in containers, whose network fails. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Isolated("the control group of its containers gets as much processor time as all other tests together")
 class ContainerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long SEED = 1;

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Apache's gRPC clients, with their default settings, keep {@linkplain GrpcLoad sending and consuming} while one fault after the other
  * happens to three nodes. Prints the pauses that docs/reference/compatibility.md has.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class GrpcFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration ABSENCE = Duration.ofSeconds(10);

@@ -20,14 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Push consumers of Apache's gRPC client get every message within 5 s of its acknowledgement while the leadership is transferred again
  * and again. The property {@code ringmq.transfers} sets how often.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class GrpcTransfersIT {
     private static final int TRANSFERS = Integer.getInteger("ringmq.transfers", 20);
     private static final long MAX_LATE_MS = 5_000;

@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** {@code plan} and {@code prepare} with 10,000 topics on Apache's broker, each with a group and its retry topic. Prints their times. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class LargeMigrationIT {
     private static final int COUNT = 10_000;
 

@@ -20,14 +20,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Shows that the number of keys is limited only by the disk, with a million keys on nodes with 256 MiB of heap. Prints
  * the measurements for docs/performance.md.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class MillionKeysIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int KEYS = 1_000_000;

@@ -31,11 +31,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Quotas in a cluster of three nodes with users, with the SDK and with stock clients of both protocols. */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QuotaIT {
     private static final int QUOTA = 50;

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * An operator moves leaders, restarts nodes and replaces them, on three rings, while a stock producer and the SDK send. No send fails
  * and no message is lost. RaftAdminTest in the broker has the commands that need no clients.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RaftAdminIT {

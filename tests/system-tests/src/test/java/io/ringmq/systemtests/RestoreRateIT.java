@@ -21,14 +21,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Restores a ring with heaps of 256 MiB, and prints the rate beside that of the disk. {@code -Dringmq.restore.mib=10240}
  * sets the size, of which the disk needs twice as much, and {@code -Dringmq.restore.rounds=3} repeats the restore.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class RestoreRateIT {
     private static final int MIB = 1 << 20;
     private static final int TOTAL_MIB = Integer.getInteger("ringmq.restore.mib", 512);

@@ -17,14 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Follows docs/how-to/second-site.md, and prints its figures. All voters and the nameserver are lost under load, and one
  * node with an embedded nameserver takes over.
  */
 @LongRun
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class SecondSiteIT {
     private static final int LEARNER = ClusterSpec.NODES;
     private static final String TOPIC = "orders";

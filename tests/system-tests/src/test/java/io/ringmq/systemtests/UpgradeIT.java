@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Earlier releases beside this one, under the load of the fault tests and with their checker. {@code -Dringmq.previous.COMMIT} names a
  * built checkout of one; without that it is built from this repository.
  */
 @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
-@ResourceLock(providers = NeedsProcessors.class)
+@Isolated
 class UpgradeIT {
     private static final Release EARLIEST_BUILD =
             new Release("2a12fe8", 1, "a release before 0.2.0", "release before 0.2.0, feature level 1");
