@@ -64,6 +64,8 @@ final class BesideStockClient {
         Object message = messages.getConstructor(String.class, byte[].class)
                 .newInstance(topic, ("stock" + PADDING).getBytes(StandardCharsets.UTF_8));
         producers.getMethod("setNamesrvAddr", String.class).invoke(producer, nameservers);
+        // If its first route query times out, the producer guesses the topic's queues from the default topic.
+        producers.getMethod("setMqClientApiTimeout", int.class).invoke(producer, TIMEOUT_SECONDS * 1_000);
         producers.getMethod("start").invoke(producer);
         try {
             producers.getMethod("send", messages, long.class).invoke(producer, message, TIMEOUT_SECONDS * 1_000L);

@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
 
 /**
@@ -20,6 +21,8 @@ import org.apache.rocketmq.tools.command.MQAdminStartup;
  * <p>Events: {@code ready}; {@code ran} with line and output, for each line in turn.
  */
 final class StockAdmin {
+    private static final int DEFAULT_TIMEOUT_S = 60;
+    private static final AtomicBoolean IS_WARM = new AtomicBoolean();
 
     private final String namesrv;
     private final int timeoutSeconds;
@@ -34,7 +37,9 @@ final class StockAdmin {
     }
 
     private static void work(Options options, Events events) throws Exception {
-        StockAdmin admin = new StockAdmin(options.required("namesrv"), options.number("timeout-s", 60));
+        String namesrv = options.required("namesrv");
+        warmUp(namesrv);
+        StockAdmin admin = new StockAdmin(namesrv, options.number("timeout-s", DEFAULT_TIMEOUT_S));
         String only = options.textOrNull("line");
         if (only != null) {
             synchronized (StockAdmin.class) { // run one at a time, so that their output does not mix
@@ -46,6 +51,16 @@ final class StockAdmin {
         events.emit("ready");
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             events.emit("ran", "line", line, "output", admin.run(line));
+        }
+    }
+
+    /**
+     * Runs one query per process, whatever its result. The first request loads the client's classes within its fixed
+     * timeout of 5 s, which is too short on a busy machine.
+     */
+    private static synchronized void warmUp(String namesrv) throws InterruptedException, IllegalAccessException {
+        if (!IS_WARM.getAndSet(true)) {
+            new StockAdmin(namesrv, DEFAULT_TIMEOUT_S).run("topicRoute -t TBW102");
         }
     }
 
