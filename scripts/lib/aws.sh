@@ -5,8 +5,7 @@
 
 readonly AWS_TOOLS=(python=3.12 cfn-lint=1.47.1 awscli=2.36 botocore regex pyyaml)
 
-# Installs the tools with micromamba from conda-forge, once per user, and exports their directory as RINGMQ_AWS_TOOLS. If they are
-# unavailable, prints a warning and continues.
+# Installs the tools with micromamba from conda-forge, once per user, and exports their directory as RINGMQ_AWS_TOOLS.
 ensure_aws_tools() {
   [ -z "${RINGMQ_AWS_TOOLS:-}" ] || return 0
   local directory
@@ -14,5 +13,5 @@ ensure_aws_tools() {
     export RINGMQ_AWS_TOOLS=$directory
     return 0
   fi
-  echo "no cfn-lint and AWS CLI: the tests of cloudformation/ will be skipped" >&2
+  skip_without "cfn-lint and AWS CLI" "the tests of cloudformation/"
 }

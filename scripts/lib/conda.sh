@@ -23,3 +23,12 @@ conda_environment() {
   fi
   echo "$directory"
 }
+
+# skip_without PROGRAMS TESTS: warns that programs could not be installed, or fails if RINGMQ_REQUIRE_CONDA is true.
+skip_without() {
+  if [ "${RINGMQ_REQUIRE_CONDA:-false}" = true ]; then
+    echo "error: $2 need $1; install or repair micromamba, and try again" >&2
+    return 1
+  fi
+  echo "no $1: $2 will be skipped" >&2
+}

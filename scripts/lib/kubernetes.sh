@@ -7,14 +7,13 @@
 readonly KUBERNETES_PACKAGES=(kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 coredns)
 readonly KUBERNETES_DEBIAN_PACKAGES=(containerd runc containernetworking-plugins etcd-server nftables iproute2 busybox-static haproxy)
 
-# If Helm is unavailable, prints a warning and continues.
 ensure_helm() {
   local directory
   hash helm 2>/dev/null && return 0
   if directory=$(conda_environment helm kubernetes-helm=4); then
     PATH=$PATH:$directory/bin
   else
-    echo "no helm: the tests of the chart will be skipped" >&2
+    skip_without "helm" "the tests of the chart"
   fi
 }
 

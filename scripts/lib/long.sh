@@ -66,7 +66,7 @@ run_part() {
   local faults
   case "$1" in
     normal)
-      RINGMQ_REQUIRE_ENGINE=true RINGMQ_REQUIRE_PROMETHEUS=true RINGMQ_REQUIRE_BROWSER=true RINGMQ_REQUIRE_NODE=true \
+      RINGMQ_REQUIRE_ENGINE=true RINGMQ_REQUIRE_PROMETHEUS=true RINGMQ_REQUIRE_BROWSER=true RINGMQ_REQUIRE_NODE=true RINGMQ_REQUIRE_CONDA=true \
         scripts/test ${options[@]+"${options[@]}"}
       ;;
     unit) run_built_tests -DskipITs ;;

@@ -4,13 +4,13 @@
 # shellcheck source=/dev/null
 . "${BASH_SOURCE[0]%/*}/conda.sh"
 
-# Installs Garage and SeaweedFS. If they are unavailable, prints a warning and continues.
+# Installs Garage and SeaweedFS.
 ensure_s3_servers() {
   local directory
   hash garage weed 2>/dev/null && return 0
   if directory=$(conda_environment s3-servers garage=2.2.0 seaweedfs=4.18); then
     PATH=$PATH:$directory/bin
   else
-    echo "no Garage and SeaweedFS: the tests of backups in S3 will be skipped" >&2
+    skip_without "Garage and SeaweedFS" "the tests of backups in S3"
   fi
 }

@@ -14,6 +14,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parts of {@code scripts/test --long}, and its results with three parts that only exit. */
 class LongPartsTest {
@@ -143,6 +145,18 @@ class LongPartsTest {
         assertTrue(isComplete());
         Files.writeString(reports.resolve("TEST-B.xml"), "<testsuite name=\"B\" tests=\"2\" skipped=\"1\">");
         assertFalse(isComplete());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kubernetes, ensure_helm", "s3, ensure_s3_servers", "aws, ensure_aws_tools"})
+    void aFailedInstallationFailsOnlyARunThatRequiresIt(String library, String function)
+            throws IOException, InterruptedException {
+        String script = """
+                . scripts/lib/%s.sh; unset RINGMQ_AWS_TOOLS; PATH='%s'
+                conda_environment() { false; }
+                for RINGMQ_REQUIRE_CONDA in false true; do %s 2>/dev/null && echo skipped || echo failed; done
+                """.formatted(library, checkout, function);
+        assertEquals("skipped\nfailed\n", bash(ROOT, script));
     }
 
     private boolean isComplete() throws IOException, InterruptedException {
