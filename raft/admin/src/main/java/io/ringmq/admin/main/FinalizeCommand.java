@@ -99,7 +99,7 @@ final class FinalizeCommand implements Callable<Integer> {
         if (level == null && ringStatus.anySupportsAbove(highest)) {
             throw new ClusterAdminException("the leader of " + ringStatus.name()
                     + " runs an older release than another node, and supports feature levels only up to " + highest
-                    + "; upgrade all nodes first");
+                    + "; upgrade all nodes first, or choose a level with --level");
         }
         return level == null ? highest : level;
     }
