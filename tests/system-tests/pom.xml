@@ -34,6 +34,11 @@
         <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- Listed only so that its tests, which also start rings, end before these begin. -->
+    <dependency>
+      <groupId>io.ringmq</groupId><artifactId>ringmq-testing</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- These are started as processes, so they are not on the class path. They are listed only so that they are built first. -->
     <dependency>
       <groupId>io.ringmq</groupId><artifactId>ringmq-backup-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
