@@ -1,13 +1,13 @@
 package io.ringmq.broker.grpc;
 
 import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Status;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.grpc.transport.Carrier;
-import io.ringmq.broker.pop.ChangeInvisibleTimeOperation;
 import io.ringmq.broker.pop.DeliveryId;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopReceipt;
@@ -102,14 +102,15 @@ final class DeliveryTracker {
         return receipts(request).filter(last -> !pops.isSettled(last)).toList();
     }
 
+    /** Fails if an ordered message is refused, because releasing the one before it would leave a gap. */
     private static void release(RingCall call, AckMessageRequest request, Outcome<List<Status>> outcome) {
         PopFeature pops = call.feature(PopFeature.class);
         List<Consumer<Outcome<Done>>> changes = new ArrayList<>();
         receipts(request)
                 .forEach(receipt -> changes.add(changed -> call.run(
-                        pops.change(),
-                        new ChangeInvisibleTimeOperation.Request(receipt, 0),
-                        SettlementRpcs.doneIfNotInFlight(changed).from(any -> Done.DONE))));
+                        pops.releaseLost(),
+                        receipt,
+                        receipt.deliveryId().inOrder() ? changed : SettlementRpcs.doneIfNotInFlight(changed))));
         Join.all(changes, outcome.from(all -> List.of(Statuses.OK)));
     }
 
@@ -238,6 +239,11 @@ final class DeliveryTracker {
                     ring,
                     request,
                     Statuses.outcome(ok -> next.run(), status -> {
+                        if (status.getCode() == Code.INVALID_RECEIPT_HANDLE
+                                || status.getCode() == Code.TOPIC_NOT_FOUND) {
+                            inFlight.end();
+                            return;
+                        }
                         warnings.warn("messages of group " + group + " are not " + action
                                 + " yet, and may come again later: " + status.getMessage());
                         after(retryMs);

@@ -187,6 +187,10 @@ final class PopDelivery {
     }
 
     private void release(Popped delivery, long invisibleMs, Outcome<Done> settled) {
+        if (invisibleMs == 0 && !call.canRespond()) {
+            call.run(pops.releaseLost(), delivery.receipt, settled);
+            return;
+        }
         call.run(
                 pops.change(),
                 new ChangeInvisibleTimeOperation.Request(delivery.receipt, invisibleMs),

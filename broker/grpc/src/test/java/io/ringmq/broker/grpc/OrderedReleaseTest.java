@@ -1,14 +1,21 @@
 package io.ringmq.broker.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import com.google.protobuf.Duration;
+import io.ringmq.broker.call.RecordingOutcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.call.TestCall;
 import io.ringmq.broker.grpc.transport.Carrier;
+import io.ringmq.broker.pop.PopFeature;
+import io.ringmq.broker.pop.PopRequest;
+import io.ringmq.broker.pop.PopResult;
+import io.ringmq.broker.pop.Renewal;
 import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
@@ -17,6 +24,7 @@ import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.Origin;
 import io.ringmq.remoting.transport.Workers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -25,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the release of an ordered batch that has not reached its push consumer. */
+/** Tests the release of a batch that has not reached its push consumer. The group is ordered unless a test changes it. */
 class OrderedReleaseTest {
     private final TestRing ring = TestRing.upgraded(null);
     private final Workers workers = new Workers("test", 1, 16);
@@ -59,9 +67,7 @@ class OrderedReleaseTest {
     OrderedReleaseTest() {
         ring.raiseLevel();
         ring.createTopic("t", 1);
-        ring.propose(Records.putGroup(
-                new GroupConfig("cg", true, true, true, true, 1, 16, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
-                false));
+        putGroup(true);
         request.getGroupBuilder().setName("cg");
         request.getMessageQueueBuilder().getTopicBuilder().setName("t");
         request.getMessageQueueBuilder().getBrokerBuilder().setName("ring-0");
@@ -109,6 +115,57 @@ class OrderedReleaseTest {
         request.setAttemptId("second");
 
         assertEquals("abcd", bodies());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReplayDoesNotOvertakeAProposedRelease(Closed closed) {
+        PopRequest repeat = new PopRequest(
+                "cg",
+                "t",
+                0,
+                32,
+                Renewal.INITIAL_INVISIBLE_MS,
+                20_000,
+                false,
+                null,
+                null,
+                true,
+                true,
+                "first",
+                call(Carrier.NONE).client().clientId());
+        List<RecordingOutcome<PopResult>> replays = new ArrayList<>();
+
+        loseBatch(closed, () -> {
+            ring.timer.advance(3_000);
+            replays.add(new TestCall().run(ring.ring().feature(PopFeature.class).pop(), repeat));
+        });
+
+        PopResult.Popped replay =
+                assertInstanceOf(PopResult.Popped.class, replays.get(0).result());
+        assertEquals(List.of(0L, 1L, 2L), replay.batches().get(0).offsets());
+    }
+
+    @Test
+    void anUnorderedBatchIsNotReleasedAfterItsReplay() {
+        putGroup(false);
+        RingCall call = call(connection);
+        tracker(call).track(call.grpc(), request.build(), receive(call));
+        ring.ring().feature(PopFeature.class).leaderStarted();
+        ring.timer.advance(4_000);
+        assertEquals("abcd", bodies());
+
+        isClosed = true;
+        ring.timer.advance(3_000);
+
+        assertEquals("", bodies());
+    }
+
+    private void putGroup(boolean inOrder) {
+        ring.propose(Records.putGroup(
+                new GroupConfig(
+                        "cg", true, true, true, inOrder, 1, 16, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                false));
     }
 
     private void refuseProposals(int count) {

@@ -18,12 +18,14 @@ import java.util.function.Function;
  * response, whose invisible time counts from the pop time of that handle.
  *
  * <p>RingMQ-specific fields turn the request into a {@link Renewal} or a request to dead-letter the message. Release
- * 0.1.0 would ignore these fields, so nodes send them only from feature level 2 on.
+ * 0.1.0 would ignore these fields, so nodes send them only from feature level 2 on. A further field marks the release
+ * of a lost response. A leader before 0.3.0 ignores it, and releases the message unconditionally.
  */
 final class InvisibleTimeWire
         implements Forwarding<ChangeInvisibleTimeOperation.Request, ChangeInvisibleTimeOperation.Result> {
     private static final String HOLDER = "holder";
     private static final String DEAD_LETTER = "deadLetter";
+    private static final String LOST = "lost";
 
     private final ReceiptWire receipts;
 
@@ -34,7 +36,8 @@ final class InvisibleTimeWire
     RequestHandler handler(
             Operation<ChangeInvisibleTimeOperation.Request, ChangeInvisibleTimeOperation.Result> changes,
             Operation<Renewal, Done> renewals,
-            Operation<PopReceipt, Done> deadLetters) {
+            Operation<PopReceipt, Done> deadLetters,
+            Operation<PopReceipt, Done> lostReleases) {
         return (request, responder) -> {
             RemotingCall call = new RemotingCall(request, responder);
             ChangeInvisibleTimeOperation.Request change = parse(request);
@@ -43,6 +46,8 @@ final class InvisibleTimeWire
                 renewals.run(call, new Renewal(change.receipt().deliveryId(), holder), success(call));
             } else if (request.fields().containsKey(DEAD_LETTER)) {
                 deadLetters.run(call, change.receipt(), success(call));
+            } else if (request.fields().containsKey(LOST)) {
+                lostReleases.run(call, change.receipt(), success(call));
             } else {
                 changes.run(call, change, call.responding(changed -> response(request, changed)));
             }
@@ -64,6 +69,11 @@ final class InvisibleTimeWire
     Forwarding<PopReceipt, Done> deadLetters() {
         return new WithField<>(receipt ->
                 request(new ChangeInvisibleTimeOperation.Request(receipt, 0)).withField(DEAD_LETTER, "true"));
+    }
+
+    Forwarding<PopReceipt, Done> lostReleases() {
+        return new WithField<>(receipt ->
+                request(new ChangeInvisibleTimeOperation.Request(receipt, 0)).withField(LOST, "true"));
     }
 
     private record WithField<Q>(Function<Q, Command> encoding) implements Forwarding<Q, Done> {

@@ -39,6 +39,7 @@ public final class PopFeature implements Feature.ArrivalListener {
     private final PopAdmission pops;
     private final Acknowledgements acks;
     private final ChangeInvisibleTimeOperation changes;
+    private final Operation<PopReceipt, Done> lostReleases;
     private final HolderMonitor releases;
     private final RenewalOperation renewals;
     private final DeadLetterOperation deadLetters;
@@ -95,6 +96,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         this.pops = new PopAdmission(checks, filters, service, times, limits, handover);
         acks = new Acknowledgements(proposals, checks, pops, service);
         changes = new ChangeInvisibleTimeOperation(proposals, checks, service, selector, times, revival);
+        lostReleases = replays.guard().operation(checks, changes);
         releases = new HolderMonitor(proposals, replays, membership.consumers(), service, revival, runtime);
         renewals = new RenewalOperation(proposals, pops, checks, budgets, replays);
         deadLetters = new DeadLetterOperation(proposals, pops, checks, revived, service, runtime.workers());
@@ -130,6 +132,15 @@ public final class PopFeature implements Feature.ArrivalListener {
     /** Returns the operation that changes the invisible time of a message. */
     public Operation<ChangeInvisibleTimeOperation.Request, ChangeInvisibleTimeOperation.Result> change() {
         return forwarder.forward(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, changes, new InvisibleTimeWire(receipts));
+    }
+
+    /**
+     * Returns the operation that releases a message of a lost response. It refuses with NOT_IN_FLIGHT if a replay may
+     * have delivered the message to its holder.
+     */
+    public Operation<PopReceipt, Done> releaseLost() {
+        return forwarder.forward(
+                RequestCode.CHANGE_MESSAGE_INVISIBLETIME, lostReleases, new InvisibleTimeWire(receipts).lostReleases());
     }
 
     /**
@@ -185,7 +196,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         table.on(RequestCode.BATCH_ACK_MESSAGE, StrictBodies.strict(BatchAckWire.handler(acks::acknowledgeAll)));
         table.on(
                 RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
-                new InvisibleTimeWire(receipts).handler(changes, renewals, deadLetters));
+                new InvisibleTimeWire(receipts).handler(changes, renewals, deadLetters, lostReleases));
         table.on(RequestCode.NOTIFICATION, NotificationWire.handler(notifications));
         table.on(RequestCode.POLLING_INFO, pollingInfo);
         table.on(RequestCode.SET_MESSAGE_REQUEST_MODE, StrictBodies.strict(modes.set()));

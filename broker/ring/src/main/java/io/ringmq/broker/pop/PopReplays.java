@@ -34,6 +34,7 @@ final class PopReplays {
     private final PopClock times;
 
     private final OutageTracker outages;
+    private final ReleaseGuard guard;
 
     /**
      * The time at which each unconfirmed batch is overdue, by {@link #nowMs}. An ordered batch gets a new key as it
@@ -53,10 +54,15 @@ final class PopReplays {
         this.polling = polling;
         this.times = times;
         outages = new OutageTracker(times.monotonicMs());
+        guard = new ReleaseGuard(proposals, pops, polling);
     }
 
     BatchHolders holders() {
         return pops.holders();
+    }
+
+    ReleaseGuard guard() {
+        return guard;
     }
 
     OutageTracker outages() {
@@ -80,7 +86,7 @@ final class PopReplays {
         overdue = Map.of();
     }
 
-    /** Runs an action for each unconfirmed batch, and removes the due times of all other batches. */
+    /** Runs an action for each unconfirmed batch, and forgets all other batches. */
     private void forEachUnconfirmed(BiConsumer<Holder, HeldBatch> action) {
         Set<HeldBatch> unconfirmed = new HashSet<>();
         holders().all().forEach((holder, batches) -> {
@@ -92,6 +98,7 @@ final class PopReplays {
             }
         });
         dueMs.keySet().retainAll(unconfirmed);
+        guard.retainUnconfirmed();
     }
 
     /** Finds the overdue batches and wakes the pops that could receive them. Must be called every second. */
@@ -120,11 +127,15 @@ final class PopReplays {
      *
      * @param onWorker runs a task of the pop that reads the log
      * @param otherwise continues the pop if the batch turns out to be gone
-     * @return false if there is no such batch, in which case nothing was done
+     * @return false if there is no such batch or it cannot be replayed yet, in which case the pop has no response
      */
     boolean serve(PendingPop pop, Consumer<Runnable> onWorker, Runnable otherwise) {
         HeldBatch repeated = repeatedBy(pop.request());
         HeldBatch held = repeated == null ? claim(pop.request()) : repeated;
+        if (held != null && !guard.beginReplay(held.batch(), held.inOrder())) {
+            dueMs.replace(held, nowMs());
+            return false;
+        }
         List<Long> offsets = held == null ? List.of() : offsets(held);
         if (held == null || offsets.isEmpty()) {
             return false;
@@ -145,10 +156,23 @@ final class PopReplays {
                 .after(results -> onWorker.accept(
                         results.get(0) instanceof ApplyResult.Applied
                                         && !selection.entries().isEmpty()
+                                        && recheck(held, selection)
                                 ? () -> pop.outcome().done(reader.readAgain(pop.request(), selection, original))
                                 : otherwise));
         proposals.propose(records(pop.request().holder(), held, offsets, selection), replaying);
         return true;
+    }
+
+    /**
+     * Returns whether the holder still has every selected message, and makes the batch due again if not. A release
+     * with an unknown outcome may have been applied since the selection.
+     */
+    private boolean recheck(HeldBatch held, PopSelection selection) {
+        boolean isIntact = offsets(held).containsAll(selection.offsets());
+        if (!isIntact) {
+            dueMs.replace(held, nowMs());
+        }
+        return isIntact;
     }
 
     /** Returns the batch as its receipts name it. The key of an ordered batch moves on with each acknowledgement. */

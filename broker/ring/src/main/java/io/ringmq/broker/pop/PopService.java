@@ -429,6 +429,7 @@ final class PopService {
         private final List<PopSelection> chosen;
         private final long popTimeMs;
         private final int attemptNumber;
+        private final long term = proposals.term();
 
         TakeCallback(PendingPop pop, List<PopSelection> chosen, long popTimeMs, int attemptNumber) {
             this.pop = pop;
@@ -449,6 +450,13 @@ final class PopService {
                     granted.add(selection.delivered(inOrder.deliveries()));
                 } else if (results.get(i) instanceof ApplyResult.Applied) {
                     granted.add(selection);
+                }
+            }
+            PopRequest request = pop.request();
+            if (!request.holder().isEmpty()) {
+                for (PopSelection each : granted) {
+                    PopBatch batch = each.take(popTimeMs, request.invisibleMs()).batch();
+                    replays.guard().popped(batch, request.inOrder(), term);
                 }
             }
             release();

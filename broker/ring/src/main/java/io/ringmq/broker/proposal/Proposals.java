@@ -103,6 +103,11 @@ public final class Proposals implements Proposer {
         return group.isLeader();
     }
 
+    /** Returns the current term known to this node. */
+    public long term() {
+        return group.term();
+    }
+
     /**
      * Returns the refusal of a node that is not the leader, or null on the leader. Call it first, because a follower's
      * state may be stale.
