@@ -151,6 +151,9 @@ final class PopReplays {
             dueMs.replace(held, nowMs());
             return false;
         }
+        if (repeated != null) {
+            dueMs.replace(held, nowMs() + Renewal.INITIAL_INVISIBLE_MS);
+        }
         PopBatch original = asFirstDelivered(held);
         Outcome<List<ApplyResult>> replaying = pop.outcome()
                 .after(results -> onWorker.accept(

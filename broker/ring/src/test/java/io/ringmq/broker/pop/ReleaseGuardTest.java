@@ -2,6 +2,8 @@ package io.ringmq.broker.pop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.RecordingOutcome;
@@ -35,23 +37,14 @@ class ReleaseGuardTest {
     }
 
     private PopResult tryPop(String holder) {
-        return call.run(
-                        pops.pop(),
-                        new PopRequest(
-                                "cg",
-                                "t",
-                                0,
-                                32,
-                                Renewal.INITIAL_INVISIBLE_MS,
-                                0,
-                                true,
-                                null,
-                                null,
-                                inOrder,
-                                false,
-                                "of-" + holder,
-                                holder))
-                .result();
+        return startPop(holder, "of-" + holder, 0).result();
+    }
+
+    private RecordingOutcome<PopResult> startPop(String holder, String attemptId, long waitMs) {
+        long invisibleMs = Renewal.INITIAL_INVISIBLE_MS;
+        PopRequest request = new PopRequest(
+                "cg", "t", 0, 32, invisibleMs, waitMs, true, null, null, inOrder, false, attemptId, holder);
+        return call.run(pops.pop(), request);
     }
 
     private Batch pop(String holder) {
@@ -130,5 +123,19 @@ class ReleaseGuardTest {
 
         assertEquals(PopResult.Empty.NO_MESSAGE, tryPop("c1"));
         assertEquals(List.of(0L), pop("c1").offsets());
+    }
+
+    @Test
+    void aReplayThatHadToWaitIsNotRepeatedEarly() {
+        assumeTrue(at == Entry.LEADER, "the pop must run inside the proposal of the release");
+        Batch lost = popAndAwaitReplay();
+        leader.beforeNextProposal(() -> startPop("c1", "of-c1", 0));
+        release(lost, 1).result();
+        assertEquals(List.of(0L), pop("c1").offsets());
+        leader.timer.advance(1_000);
+
+        if (startPop("c1", "next", 0).result() instanceof Popped next) {
+            assertNotEquals(lost.deliveryId(), next.batches().get(0).deliveryId());
+        }
     }
 }
