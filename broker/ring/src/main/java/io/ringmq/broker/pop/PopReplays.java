@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * replays, but every replica tracks elections. Thread-safe.
  */
 final class PopReplays {
+    /**
+     * How long surveys wake pops for a batch that has become due. A pop that puts off a replay makes the batch due before
+     * it begins to wait, so it can miss one wake-up.
+     */
+    private static final long WAKE_PERIOD_MS = 2_000;
+
     private final Proposals proposals;
     private final PopState pops;
     private final RingView view;
@@ -115,7 +121,7 @@ final class PopReplays {
         overdue = found;
         found.values().stream()
                 .flatMap(List::stream)
-                .filter(held -> !known.contains(held))
+                .filter(held -> !known.contains(held) || nowMs - dueMs.getOrDefault(held, nowMs) < WAKE_PERIOD_MS)
                 .map(held -> held.batch().queue())
                 .distinct()
                 .forEach(polling::wakeEach);

@@ -138,4 +138,17 @@ class ReleaseGuardTest {
             assertNotEquals(lost.deliveryId(), next.batches().get(0).deliveryId());
         }
     }
+
+    @Test
+    void aWaitingPopGetsTheRestOfABatchThatChangedDuringItsReplay() {
+        Batch lost = popAndAwaitReplay();
+        PopCommand.Ack ack = new PopCommand.Ack(lost.deliveryId().batch(), List.of(1L), inOrder);
+        leader.beforeNextProposal(() -> leader.propose(ack.toRecord()));
+
+        RecordingOutcome<PopResult> waiting = startPop("c1", "of-c1", 20_000);
+        leader.timer.advance(1_000);
+
+        Popped replay = assertInstanceOf(Popped.class, waiting.result());
+        assertEquals(List.of(0L), replay.batches().get(0).offsets());
+    }
 }
