@@ -8,6 +8,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.proposal.Proposals;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,8 +126,10 @@ final class ReleaseGuard {
                     Refusal.Reason.NOT_IN_FLIGHT,
                     "message " + receipt.offset() + " is not released, because another response may have delivered it");
         }
+        // An outcome that throws on the calling thread is completed again, as failed.
+        AtomicBoolean hasLeft = new AtomicBoolean();
         return outcome.always(() -> {
-            if (gate.leave()) {
+            if (!hasLeft.getAndSet(true) && gate.leave()) {
                 polling.wakeEach(key.batch.queue());
             }
         });

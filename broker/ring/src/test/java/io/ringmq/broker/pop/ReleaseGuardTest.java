@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringmq.broker.call.Done;
+import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RecordingOutcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.TestCall;
@@ -150,5 +151,18 @@ class ReleaseGuardTest {
 
         Popped replay = assertInstanceOf(Popped.class, waiting.result());
         assertEquals(List.of(0L), replay.batches().get(0).offsets());
+    }
+
+    @Test
+    void aReleaseWhoseCallbackThrowsDoesNotPreventTheReplay() {
+        Batch lost = popAndAwaitReplay();
+        Outcome<Done> throwing = Outcome.of(
+                done -> {
+                    throw new IllegalStateException("a bug in the callback");
+                },
+                reason -> {});
+        pops.releaseLost().run(call, new PopReceipt(lost.deliveryId(), 1), throwing);
+
+        assertEquals(lost.deliveryId(), pop("c1").deliveryId());
     }
 }
