@@ -3,7 +3,6 @@ package io.ringmq.broker.pop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Outcome;
@@ -128,7 +127,8 @@ class ReleaseGuardTest {
 
     @Test
     void aReplayThatHadToWaitIsNotRepeatedEarly() {
-        assumeTrue(at == Entry.LEADER, "the pop must run inside the proposal of the release");
+        // Only at the leader can a pop run inside the proposal of the release.
+        pops = leader.ring().feature(PopFeature.class);
         Batch lost = popAndAwaitReplay();
         leader.beforeNextProposal(() -> startPop("c1", "of-c1", 0));
         release(lost, 1).result();
