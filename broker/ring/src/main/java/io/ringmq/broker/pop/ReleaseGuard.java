@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the term of its pop, and only until its first replay. Thread-safe.
  */
 final class ReleaseGuard {
+    /** The number of popped batches that are tracked, in about 2 MiB. A further batch can only be replayed. */
+    static final int MAX_BATCHES = 8_192;
+
     private static final long NO_TERM = -1;
 
     private final Proposals proposals;
@@ -75,7 +78,7 @@ final class ReleaseGuard {
      */
     void popped(PopBatch batch, boolean inOrder, long term) {
         Key key = Key.of(batch, inOrder);
-        if (isUnconfirmed(key)) {
+        if (gates.size() < MAX_BATCHES && isUnconfirmed(key)) {
             gates.putIfAbsent(key, new Gate(term));
         }
     }

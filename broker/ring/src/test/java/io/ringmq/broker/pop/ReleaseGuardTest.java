@@ -115,6 +115,23 @@ class ReleaseGuardTest {
     }
 
     @Test
+    void aBatchBeyondTheLimitIsLeftToItsReplay() {
+        PopClient client = new PopClient(leader);
+        PopRequest other = new PopRequest(
+                "other", "t", 0, 32, Renewal.INITIAL_INVISIBLE_MS, 0, true, null, null, false, false, "", "c3");
+        for (int i = 0; i < ReleaseGuard.MAX_BATCHES; i++) {
+            PopResult result = call.run(pops.pop(), other).result();
+            Batch batch = assertInstanceOf(Popped.class, result).batches().get(0);
+            leader.propose(new PopCommand.Ack(batch.deliveryId().batch(), batch.offsets(), false).toRecord());
+            client.send("next");
+        }
+        Batch lost = popAndAwaitReplay();
+
+        release(lost, 1).refusal(Reason.NOT_IN_FLIGHT);
+        assertEquals(lost.deliveryId(), pop("c1").deliveryId());
+    }
+
+    @Test
     void aReplayOmitsAMessageThatWasReleasedJustBeforeItsRecord() {
         Batch lost = popAndAwaitReplay();
         PopCommand.Change release =
