@@ -32,10 +32,12 @@ import org.jspecify.annotations.Nullable;
 public final class MessageLayout {
     public static final int MAGIC_V1 = 0xDAA320A7;
     public static final int MAGIC_V2 = 0xDAA320AB;
+    public static final int BODY_CRC_POSITION = 8;
     public static final int QUEUE_ID_POSITION = 12;
     public static final int QUEUE_OFFSET_POSITION = 20;
     public static final int PHYSICAL_OFFSET_POSITION = 28;
     public static final int SYS_FLAG_POSITION = 36;
+    public static final int BORN_TIMESTAMP_POSITION = 40;
     public static final int BORN_HOST_POSITION = 48;
 
     /** The maximum length in bytes of a topic in the V1 layout. */
@@ -45,9 +47,7 @@ public final class MessageLayout {
     public static final int MAX_TOPIC_BYTES = Short.MAX_VALUE;
 
     private static final int MAGIC_POSITION = 4;
-    private static final int BODY_CRC_POSITION = 8;
     private static final int FLAG_POSITION = 16;
-    private static final int BORN_TIMESTAMP_POSITION = 40;
     private static final int IPV4_HOST_BYTES = 8;
     private static final int IPV6_HOST_BYTES = 20;
     /** The size of all fixed-size fields except the two hosts and the topic's length field. */

@@ -181,11 +181,6 @@ public final class PopFeature implements Feature.ArrivalListener {
         levels.require(RecordType.POP_RENEW);
     }
 
-    /** Returns the operation that assigns queues to a consumer. */
-    public Operation<QueueAssigner.Request, QueueAssigner.Assignment> assign() {
-        return assignments;
-    }
-
     @Override
     public void register(FeatureHandlers table) {
         table.on(

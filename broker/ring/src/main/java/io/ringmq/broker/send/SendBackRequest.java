@@ -18,11 +18,4 @@ public record SendBackRequest(
         int delayLevel,
         @Nullable Integer maxReconsumeTimes,
         @Nullable String topic,
-        boolean sendsCopy) {
-
-    /** Creates a request without a topic. */
-    public SendBackRequest(
-            String consumerGroup, long physicalOffset, int delayLevel, @Nullable Integer maxReconsumeTimes) {
-        this(consumerGroup, physicalOffset, delayLevel, maxReconsumeTimes, null, true);
-    }
-}
+        boolean sendsCopy) {}

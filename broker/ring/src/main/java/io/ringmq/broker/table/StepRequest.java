@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writes the writes, with each key of a table at most once
  * @param messages single messages for existing topics, without their own sequence numbers, delays or transactions
- * @param sequence makes the step safe to retry by using {@link #sequenceCount} sequence numbers of an idempotent producer;
- *     null for none
+ * @param sequence makes the step safe to retry by using sequence numbers of an idempotent producer: one for each put,
+ *     delete and message, and at least one; null for none
  */
 public record StepRequest(
         List<Write> writes,
@@ -25,13 +25,6 @@ public record StepRequest(
      * The maximum number of writes in a step. The same limit applies to its messages and to its queues with progress.
      */
     public static final int MAX_PARTS = 128;
-
-    /** Returns how many sequence numbers the step uses: one for each put, delete and message, and at least one. */
-    public int sequenceCount() {
-        return Math.max(
-                1,
-                messages.size() + (int) writes.stream().filter(Write::changes).count());
-    }
 
     /** The kinds of write. */
     public enum Kind {

@@ -16,6 +16,7 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StateKeys;
 import io.ringmq.broker.state.StatePart;
 import io.ringmq.broker.state.StoredMessageFields;
+import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
@@ -61,8 +62,6 @@ public final class TransactionState implements StatePart {
     private static final byte PENDING = 'H';
     private static final byte MESSAGE = 'B';
     private static final byte ENDED = 'E';
-    private static final int BODY_CRC_POSITION = 8;
-    private static final int BORN_TIME_POSITION = 40;
 
     private final StateStore store;
     private final SharedState shared;
@@ -240,14 +239,15 @@ public final class TransactionState implements StatePart {
                 payloadOffset + payload.remaining() - sizeBytes,
                 sizeBytes,
                 fields.topic(),
-                half.message().slice().getInt(BODY_CRC_POSITION),
+                half.message().slice().getInt(MessageLayout.BODY_CRC_POSITION),
                 half.group(),
                 half.transactionId(),
                 0,
                 half.firstCheckMs(),
                 fields.storeTimestampMs(),
                 HalfMessageReservations.costOf(fields, sizeBytes));
-        attempts.stored(Identity.of(begun).digest(), half.message().slice().getLong(BORN_TIME_POSITION));
+        attempts.stored(
+                Identity.of(begun).digest(), half.message().slice().getLong(MessageLayout.BORN_TIMESTAMP_POSITION));
         PendingTransaction first = byIdentity.get(Identity.of(begun));
         if (first != null) {
             return new AppendedMessage(first.number(), first.physicalOffset(), first.sizeBytes());
@@ -331,8 +331,9 @@ public final class TransactionState implements StatePart {
     /** Returns whether a retry has {@linkplain LatestAttempts overtaken} this attempt to send a half message. */
     boolean isLate(String topic, TransactionCommand.Begin half) {
         ByteBuffer message = half.message().slice();
-        Identity identity = new Identity(half.group(), half.transactionId(), topic, message.getInt(BODY_CRC_POSITION));
-        return attempts.isLate(identity.digest(), message.getLong(BORN_TIME_POSITION));
+        Identity identity = new Identity(
+                half.group(), half.transactionId(), topic, message.getInt(MessageLayout.BODY_CRC_POSITION));
+        return attempts.isLate(identity.digest(), message.getLong(MessageLayout.BORN_TIMESTAMP_POSITION));
     }
 
     /** Returns the transaction with this number, or null if it is not pending. */

@@ -61,7 +61,7 @@ class ForwardedSendsTest {
         assertEquals(1, batch.queueOffset());
         assertEquals(2, batch.messageIds().size());
 
-        call.run(feature.sendBack(), new SendBackRequest("cg", stored.get(1).physicalOffset(), -1, null))
+        call.run(feature.sendBack(), new SendBackRequest("cg", stored.get(1).physicalOffset(), -1, null, null, true))
                 .result();
         assertEquals(
                 "two",

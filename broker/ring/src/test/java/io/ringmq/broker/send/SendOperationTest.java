@@ -72,7 +72,7 @@ class SendOperationTest {
     void aMessageSentBackForTheLastTimeIsADeadLetter() {
         send(TestSends.of("T", 0, "one")).result();
         SendBackRequest back =
-                new SendBackRequest("cg", ring.messages("T").get(0).physicalOffset(), -1, null);
+                new SendBackRequest("cg", ring.messages("T").get(0).physicalOffset(), -1, null, null, true);
 
         assertEquals(Done.DONE, new TestCall().run(feature.sendBack(), back).result());
         assertEquals(
