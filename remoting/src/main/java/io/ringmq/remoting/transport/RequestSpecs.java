@@ -71,7 +71,7 @@ final class RequestSpecs {
                 .longPoll("suspendTimeoutMillis")
                 .traffic(BY_CONTENT);
         ring(POP_MESSAGE, BOUNDED, FAILOVER, 2_500).longPoll("pollTime").traffic(group(SUB), messages(SUB));
-        ring(NOTIFICATION, EVENT_LOOP, FAILOVER, 2_500).longPoll("pollTime").traffic(group(SUB), messages(SUB));
+        ring(NOTIFICATION, BOUNDED, FAILOVER, 2_500).longPoll("pollTime").traffic(group(SUB), messages(SUB));
         ring(POLLING_INFO, EVENT_LOOP, FAILOVER, 2_500, ONE_ADDRESS, NO_BODY).traffic(group(SUB, GET), topic(SUB, GET));
         ring(ACK_MESSAGE, EVENT_LOOP, FAILOVER, 2_500, IDEMPOTENT, NO_BODY, QUICK)
                 .traffic(BY_CONTENT);

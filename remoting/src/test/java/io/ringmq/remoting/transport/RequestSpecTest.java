@@ -70,4 +70,10 @@ class RequestSpecTest {
             assertFalse(changes && (traits.contains(Trait.IDEMPOTENT) || row.cost() == Cost.SURVEY), what);
         }
     }
+
+    @Test
+    void requestsThatScanEveryQueueOfATopicRunOnAWorker() {
+        assertEquals(Cost.BOUNDED, RequestSpec.of(RequestCode.POP_MESSAGE).cost());
+        assertEquals(Cost.BOUNDED, RequestSpec.of(RequestCode.NOTIFICATION).cost());
+    }
 }

@@ -86,7 +86,7 @@ final class MultiRingPolls {
             return;
         }
         GroupConfig config = call.view().group(group);
-        call.run(
+        call.runOnWorker(
                 call.feature(PopFeature.class).notification(),
                 new NotificationOperation.Request(
                         group, topic, PopRequest.ANY_QUEUE, WATCH_MS, config != null && config.orderly(), null),

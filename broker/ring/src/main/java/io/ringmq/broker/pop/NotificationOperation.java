@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports whether a consumer can pop, either immediately or once messages arrive, without taking any message. Refuses
- * with POLLING_FULL if too many requests are waiting. Runs on the leader and never blocks.
+ * with POLLING_FULL if too many requests are waiting. Scans every queue, so it must run on a worker of the leader.
  */
 public final class NotificationOperation implements Operation<NotificationOperation.Request, Boolean> {
     static final Refusal FULL = new Refusal(Refusal.Reason.POLLING_FULL, WaitingRequests.FULL);

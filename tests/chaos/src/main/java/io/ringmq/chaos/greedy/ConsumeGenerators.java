@@ -124,10 +124,11 @@ final class ConsumeGenerators {
                         .orResponse(ResponseCode.POLLING_TIMEOUT, "")
                         .orResponse(ResponseCode.PULL_NOT_FOUND, ""),
                 RemotingGenerator.of(
-                        "notification",
-                        RequestCode.NOTIFICATION,
-                        USE,
-                        d -> polling(d, pop(d, RingFixture.GROUP, RingFixture.WIDE, INVISIBLE_MS))),
+                                "notification",
+                                RequestCode.NOTIFICATION,
+                                USE,
+                                d -> polling(d, pop(d, RingFixture.GROUP, RingFixture.WIDE, INVISIBLE_MS)))
+                        .withPriorityPatterns(LoadPattern.CROWD),
                 RemotingGenerator.of("polling-info", RequestCode.POLLING_INFO, USE, d -> ofQueue(d, RingFixture.WIDE)),
                 RemotingGenerator.of(
                         "request-modes",
