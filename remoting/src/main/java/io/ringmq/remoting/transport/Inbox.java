@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.ringmq.remoting.header.LeaderFields;
-import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.MalformedFrameException;
 import io.ringmq.remoting.transport.RequestSpec.Trait;
@@ -270,14 +269,14 @@ final class Inbox implements PartialFramePool.Holder {
     }
 
     /**
-     * Counts a request in the window, unless another node has forwarded it and it needs a worker or is a batch. A
-     * connection from another node carries the requests of many clients, whose windows are on that node. These requests
+     * Counts a request in the window, unless another node has forwarded it and it needs a worker or is a batch or step.
+     * A connection from another node carries the requests of many clients, whose windows are on that node. These requests
      * wait in fair queues, and must not block the reading of the sends behind them.
      */
     private long enterWindow(Command request, long cost, long nowNanos) {
         if (LeaderFields.isRedirectable(request)
                 && (context.dispatcher().isForWorker(request)
-                        || (LeaderFields.isRelayed(request) && SendMessageHeader.isBatch(request)))) {
+                        || (Origin.isForwarded(request) && RequestSpec.isBatchOrStep(request)))) {
             return PendingReply.NO_WINDOW;
         }
         window.onRequest(cost);

@@ -126,8 +126,16 @@ public record RequestSpec(
                 || (SendMessageHeader.isBatch(request) && storedBytes(request) > SMALL_BYTES);
     }
 
-    /** Estimates the size of a batch in the log, where each message has a copy of the batch's properties. */
+    /** Returns whether the leader makes a request wait in its fair queue of batches. */
+    public static boolean isBatchOrStep(Command request) {
+        return request.code() == RequestCode.COMMIT_STEP || SendMessageHeader.isBatch(request);
+    }
+
+    /** Estimates the size of a step or a batch in the log, where each message has a copy of the batch's properties. */
     public static long storedBytes(Command send) {
+        if (send.code() == RequestCode.COMMIT_STEP) {
+            return send.body().remaining();
+        }
         long addedBytes = STORED_OVERHEAD_BYTES
                 + (long) SendMessageHeader.properties(send).length();
         return send.body().remaining() + addedBytes * BatchBody.count(send.body());

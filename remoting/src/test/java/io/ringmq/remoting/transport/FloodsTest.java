@@ -46,6 +46,10 @@ class FloodsTest {
                     RequestCode.SEND_BATCH_MESSAGE,
                     Cost.EVENT_LOOP,
                     (request, responder) -> held.add(() -> succeed(request, responder)))
+            .on(
+                    RequestCode.COMMIT_STEP,
+                    Cost.EVENT_LOOP,
+                    (request, responder) -> held.add(() -> succeed(request, responder)))
             .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
@@ -85,11 +89,14 @@ class FloodsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {HOLD_ON_WORKER, RequestCode.SEND_BATCH_MESSAGE})
+    @ValueSource(ints = {HOLD_ON_WORKER, RequestCode.SEND_BATCH_MESSAGE, RequestCode.COMMIT_STEP})
     void blockedForwardedRequestsDoNotDelayLaterOnes(int code) {
-        Command forwarded = code == HOLD_ON_WORKER
-                ? LeaderFields.redirectable(request(code))
-                : LeaderFields.relayedSend(request(code), "127.0.0.1:1");
+        Command forwarded = switch (code) {
+            case HOLD_ON_WORKER -> LeaderFields.redirectable(request(code));
+            case RequestCode.COMMIT_STEP ->
+                Origin.of(null, "127.0.0.1:1").stamp(LeaderFields.redirectable(request(code)));
+            default -> LeaderFields.relayedSend(request(code), "127.0.0.1:1");
+        };
         for (int i = 0; i < FLOOD; i++) {
             var unused = client.invoke(address, forwarded, TIMEOUT_MS);
         }

@@ -5,14 +5,15 @@ import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.FairWindow;
 import io.ringmq.remoting.transport.Origin;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the messages of batches that are proposed and not yet applied, because the size of a batch says little about
- * the time that it takes. A single message is queued only if its connection has a queued send. Thread-safe.
+ * Limits the messages of batches and steps that are proposed and not yet applied, because their size says little about
+ * the time that they take. A single message is queued only if its connection has a queued send. Thread-safe.
  */
 public final class BatchWindow {
     /** The refusal of a batch that has waited too long. Followers recognize its text, so the text must not change. */
@@ -25,6 +26,8 @@ public final class BatchWindow {
     public static final long MAX_FORWARDED_WAIT_MS = 1_500;
 
     private static final int KEYS_PER_MESSAGE = 10;
+    private static final int MESSAGES_PER_ROW = 8;
+    private static final int ROW_KEY_BYTES_PER_MESSAGE = 32;
     /** The charge for a refused batch, which may have been decoded to its end. */
     private static final int REFUSED_COST = 1_000;
     /** The queue has its own share of the workers, so that the reads of one client cannot delay the batches of all. */
@@ -51,20 +54,47 @@ public final class BatchWindow {
                 timer.delayedBy(FairWindow.CHECK_INTERVAL_MS));
     }
 
+    /** Returns the cost of messages that have the given number of keys in total. */
+    public static long costOfMessages(int messages, long keys) {
+        return messages + keys / KEYS_PER_MESSAGE;
+    }
+
+    /** Returns the cost of a write to a compacted topic, for which each replica looks up, stores and indexes the key. */
+    public static long costOfRow(String key) {
+        long spaces = key.chars().filter(c -> c == ' ').count();
+        return costOfMessages(
+                MESSAGES_PER_ROW + key.getBytes(StandardCharsets.UTF_8).length / ROW_KEY_BYTES_PER_MESSAGE, spaces + 1);
+    }
+
     /**
-     * Returns whether a send must {@linkplain #await wait}.
+     * Runs {@code store}, which returns the cost of the send, when its turn has come, or refuses the outcome.
      *
      * @param producer the producer's address, even if a follower has forwarded the send
      */
-    public boolean mustWait(Call call, InetSocketAddress producer, boolean isBatch) {
-        return isBatch ? !window.isOpen() : window.hasBacklog() && window.hasBacklog(originOf(call, producer));
+    public void submitSend(
+            Call call, InetSocketAddress producer, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
+        if (isBatch ? !window.isOpen() : window.hasBacklog() && window.hasBacklog(originOf(call, producer))) {
+            boolean isForwarded = !producer.equals(call.client().address());
+            await(call, originOf(call, producer), isForwarded, isBatch, outcome, store);
+        } else {
+            store.getAsLong();
+        }
     }
 
-    /** Runs {@code store}, which returns the cost of the send, when its turn has come, or refuses the outcome. */
-    public void await(Call call, InetSocketAddress producer, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
-        boolean isForwarded = !producer.equals(call.client().address());
-        long maxWaitMs = isForwarded ? MAX_FORWARDED_WAIT_MS : FairWindow.MAX_WAIT_MS;
-        window.await(originOf(call, producer), maxWaitMs, timedOut -> {
+    /** Like {@link #submitSend}, for a step. Every step counts as a batch. */
+    public void submitStep(Call call, Outcome<?> outcome, LongSupplier store) {
+        if (window.isOpen()) {
+            store.getAsLong();
+        } else {
+            Origin origin = ClientWorkers.originOf(call);
+            boolean isForwarded = !origin.connection().equals(call.client().hostAndPort());
+            await(call, origin, isForwarded, /* isBatch= */ true, outcome, store);
+        }
+    }
+
+    private void await(
+            Call call, Origin origin, boolean isForwarded, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
+        window.await(origin, isForwarded ? MAX_FORWARDED_WAIT_MS : FairWindow.MAX_WAIT_MS, timedOut -> {
             Refusal notLeader = notLeading.get();
             boolean isLate = timedOut || call.isAbandoned();
             if (notLeader != null || (isLate && isBatch)) {
@@ -82,8 +112,7 @@ public final class BatchWindow {
     }
 
     /** Counts a batch until its proposal has an outcome, and returns its cost. */
-    public <T> long propose(int messages, long keys, Outcome<T> outcome, Consumer<Outcome<T>> proposal) {
-        long cost = messages + keys / KEYS_PER_MESSAGE;
+    public <T> long propose(long cost, Outcome<T> outcome, Consumer<Outcome<T>> proposal) {
         Outcome<T> releasing = outcome.always(window.acquire(cost));
         try {
             proposal.accept(releasing);

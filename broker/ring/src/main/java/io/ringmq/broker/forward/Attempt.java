@@ -97,7 +97,7 @@ final class Attempt implements Runnable {
 
     /** Starts the attempt. A long poll first reserves memory for its wait and its response. */
     void start() {
-        if (send && forwarder.batches.appliesTo(call, request)) {
+        if ((send || request.code() == RequestCode.COMMIT_STEP) && forwarder.batches.appliesTo(call, request)) {
             startInTurn();
         } else if (spec.holdField() == null) {
             run();

@@ -2,7 +2,6 @@ package io.ringmq.broker.forward;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ClientWorkers;
-import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.transport.ClientWindows;
 import io.ringmq.remoting.transport.FairWindow;
@@ -10,8 +9,8 @@ import io.ringmq.remoting.transport.RequestSpec;
 import java.util.function.Consumer;
 
 /**
- * Limits the batches that a follower has in flight to the leader for each client. The rest waits here, where it slows
- * the client's own connections instead of the connections that all clients share. Thread-safe.
+ * Limits the batches and steps that a follower has in flight to the leader for each client. The rest waits here, where it
+ * slows the client's own connections instead of the connections that all clients share. Thread-safe.
  */
 final class ForwardedBatches {
     /** A follower does not decode a batch, so it counts this many of its stored bytes as one message. */
@@ -23,9 +22,9 @@ final class ForwardedBatches {
         this.windows = windows;
     }
 
-    /** Returns whether a send is a batch, or would overtake one. */
+    /** Returns whether a request is a batch or a step, or would overtake one. */
     boolean appliesTo(Call call, Command send) {
-        return SendMessageHeader.isBatch(send) || windows.hasBacklog(ClientWorkers.originOf(call));
+        return RequestSpec.isBatchOrStep(send) || windows.hasBacklog(ClientWorkers.originOf(call));
     }
 
     /**
@@ -34,7 +33,7 @@ final class ForwardedBatches {
      * @param forward receives the action that ends the counting of the send, and must run it once
      */
     void submit(Call call, Command send, Consumer<Runnable> forward, Runnable refuse) {
-        boolean isBatch = SendMessageHeader.isBatch(send);
+        boolean isBatch = RequestSpec.isBatchOrStep(send);
         long cost = isBatch ? 1 + RequestSpec.storedBytes(send) / BYTES_PER_MESSAGE : 0;
         // A single message is forwarded when it times out, so it must not time out before an earlier send.
         long maxWaitMs = send.isOneway() || !isBatch

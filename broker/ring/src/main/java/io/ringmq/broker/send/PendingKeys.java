@@ -37,12 +37,7 @@ final class PendingKeys {
         for (int i = 0; i < messages.size(); i++) {
             keys += Math.min(messages.get(i).keys(), IndexedProperties.MAX_KEYS);
         }
-        charge(call, keys, messages.size(), records);
-    }
-
-    /** Attaches the cost of a number of keys in a number of messages to the last record. */
-    void charge(Call call, long keys, int messages, List<ProposedRecord> records) {
-        if (keys > (long) FREE_KEYS * messages) {
+        if (keys > (long) FREE_KEYS * messages.size()) {
             int last = records.size() - 1;
             long bytes = keys * KEY_BYTES;
             records.set(last, budget.cost(Budget.payer(call), "", bytes).attachTo(records.get(last)));

@@ -7,4 +7,4 @@ import io.ringmq.store.record.ProposedRecord;
  *
  * @param record the message's record, with its costs attached
  */
-public record PreparedMessage(ProposedRecord record, String topic, int queueId, String uniqueId) {}
+public record PreparedMessage(ProposedRecord record, String topic, int queueId, String uniqueId, long windowCost) {}

@@ -85,7 +85,7 @@ final class PropertyNormalizer {
         return new Stamped(out.append(stamp).toString(), uniqueId, plain, keys, withinLimit);
     }
 
-    static int words(String properties, int from, int to) {
+    private static int words(String properties, int from, int to) {
         int words = 0;
         for (int at = from; at < to; at++) {
             words += properties.charAt(at) != ' ' && (at == from || properties.charAt(at - 1) == ' ') ? 1 : 0;

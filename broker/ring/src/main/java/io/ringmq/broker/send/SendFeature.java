@@ -26,7 +26,6 @@ import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.store.record.ProposedRecord;
-import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -37,7 +36,7 @@ public final class SendFeature implements Feature {
     private final CreationPolicy creations;
     private final Supplier<SendLimits> limits;
     private final SendOperation sends;
-    private final PendingKeys keys;
+    private final BatchWindow batches;
     private final UnaryOperator<RequestHandler> interceptor;
     private final SendBackOperation sendBacks;
     private final DeadLetterWire deadLetters;
@@ -78,19 +77,16 @@ public final class SendFeature implements Feature {
                 .within(view.featureLevel(), ring.group().log().segmentBytes());
         IncomingMessageFactory incoming = new IncomingMessageFactory(
                 identity.clusterName(), this.limits, runtime.uniqueIds(), runtime.clock(), rights, proposals.budgets());
-        keys = new PendingKeys(proposals.budgets());
+        PendingKeys keys = new PendingKeys(proposals.budgets());
+        batches = new BatchWindow(
+                limits.batchWindow(), proposals::notLeading, runtime.uptimeMs(), runtime.workers(), runtime.timer());
         sends = new SendOperation(
                 ring,
                 new SendRouting(topics, locks, archive, runtime.random()),
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
-                new BatchWindow(
-                        limits.batchWindow(),
-                        proposals::notLeading,
-                        runtime.uptimeMs(),
-                        runtime.workers(),
-                        runtime.timer()));
+                batches);
         sendBacks = new SendBackOperation(ring, later);
         deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());
@@ -105,6 +101,10 @@ public final class SendFeature implements Feature {
     /** Returns the throttle, for callers that propose {@linkplain #prepare prepared} messages. */
     public Throttle throttle() {
         return throttle;
+    }
+
+    public BatchWindow batches() {
+        return batches;
     }
 
     /** Returns the current limits on a send. */
@@ -126,17 +126,6 @@ public final class SendFeature implements Feature {
      */
     public PreparedMessage prepare(Call call, SendRequest send) {
         return sends.prepare(call, send);
-    }
-
-    /**
-     * Attaches the cost of indexing these message keys to the last record. Each word of a key is indexed separately.
-     */
-    public void chargeKeys(Call call, List<String> messageKeys, List<ProposedRecord> records) {
-        long words = 0;
-        for (String key : messageKeys) {
-            words += PropertyNormalizer.words(key, 0, key.length());
-        }
-        keys.charge(call, words, messageKeys.size(), records);
     }
 
     /**

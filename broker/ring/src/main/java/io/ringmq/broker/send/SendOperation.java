@@ -11,9 +11,11 @@ import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Executes a send on the leader as one proposal, which holds all its messages and, if the send creates the topic, that
@@ -46,12 +48,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
 
     @Override
     public void run(Call call, SendRequest send, Outcome<SendResult> outcome) {
-        boolean isBatch = send.batch() != null;
-        if (batches.mustWait(call, send.bornHost(), isBatch)) {
-            batches.await(call, send.bornHost(), isBatch, outcome, () -> store(call, send, outcome));
-        } else {
-            store(call, send, outcome);
-        }
+        batches.submitSend(call, send.bornHost(), send.batch() != null, outcome, () -> store(call, send, outcome));
     }
 
     /** Proposes a send, and returns its cost in the {@link BatchWindow}. */
@@ -74,12 +71,23 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         }
         var applied = admitted.from(results.resultMapper(send, destination, messages, first));
         if (send.batch() != null) {
-            long keys = messages.stream().mapToLong(IncomingMessage::keys).sum();
-            return batches.propose(
-                    messages.size(), keys, applied, counted -> proposals.produce(call, proposed, counted));
+            return batches.propose(costOf(routed), applied, counted -> proposals.produce(call, proposed, counted));
         }
         proposals.produce(call, proposed, applied);
         return 0;
+    }
+
+    private static long costOf(PriorityRouting.Routed routed) {
+        List<IncomingMessage> messages = routed.messages();
+        if (routed.destination().topic().config().compacted()) {
+            return messages.stream()
+                    .map(row -> Objects.requireNonNull(
+                            RowProperties.key(row.message().properties())))
+                    .mapToLong(BatchWindow::costOfRow)
+                    .sum();
+        }
+        long keys = messages.stream().mapToLong(IncomingMessage::keys).sum();
+        return BatchWindow.costOfMessages(messages.size(), keys);
     }
 
     private PriorityRouting.Routed route(Call call, SendRequest send, Destination requested) {
@@ -115,6 +123,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
                 records.unguardedRecord(call, routed.destination(), message),
                 send.topic(),
                 routed.destination().queueId(),
-                message.uniqueId());
+                message.uniqueId(),
+                costOf(routed));
     }
 }

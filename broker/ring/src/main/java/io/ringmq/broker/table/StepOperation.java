@@ -1,6 +1,7 @@
 package io.ringmq.broker.table;
 
 import io.ringmq.broker.budget.Budget;
+import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
@@ -65,31 +66,38 @@ public final class StepOperation implements Operation<StepRequest, StepCommitRes
     @Override
     public void run(Call call, StepRequest step, Outcome<StepCommitResult> outcome) {
         proposals.levels().require(RecordType.STEP);
+        sends.batches().submitStep(call, outcome, () -> store(call, step, outcome));
+    }
+
+    /** Proposes a step, and returns its cost in the {@link BatchWindow}. */
+    private long store(Call call, StepRequest step, Outcome<StepCommitResult> outcome) {
+        long cost = step.progress().size();
         List<Integer> tableIds = checks.check(step);
         List<ProposedRecord> records =
                 new ArrayList<>(1 + step.writes().size() + step.messages().size());
-        List<String> keys = new ArrayList<>(step.writes().size());
         for (StepRequest.Write write : step.writes()) {
+            cost += BatchWindow.costOfRow(write.key());
             if (write.changes()) {
                 records.add(record(call, write, step.bornHost()));
-                keys.add(write.key());
             }
         }
-        sends.chargeKeys(call, keys, records);
         List<PreparedMessage> messages = new ArrayList<>(step.messages().size());
         for (SendRequest send : step.messages()) {
             proposals.requireDiskSpace();
             PreparedMessage message = sends.prepare(call, send);
             messages.add(message);
+            cost += message.windowCost();
             records.add(message.record());
         }
         records.add(0, withOffsetCosts(call, step, command(step, records.size()).toRecord()));
         Throttle throttle = sends.throttle();
         Outcome<StepCommitResult> admitted =
                 throttle.isActive() ? throttle.admit(call, inflows(step), outcome) : outcome;
-        if (admitted != null) {
-            proposals.produce(call, records, results.reportingTo(admitted, step, messages, tableIds, state));
+        if (admitted == null) {
+            return 0;
         }
+        var applied = results.reportingTo(admitted, step, messages, tableIds, state);
+        return sends.batches().propose(cost, applied, counted -> proposals.produce(call, records, counted));
     }
 
     /** Returns what a step counts against quotas: a message for each change of a key, and its messages. */

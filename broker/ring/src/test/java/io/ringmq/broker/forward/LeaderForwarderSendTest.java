@@ -304,6 +304,15 @@ class LeaderForwarderSendTest {
     }
 
     @Test
+    void stepsWaitInTheWindowOfBatches() {
+        submit(Command.request(RequestCode.COMMIT_STEP, Map.of()));
+        submit(Command.request(RequestCode.COMMIT_STEP, Map.of()));
+        assertEquals(1, passed.size());
+        acknowledge(0);
+        assertEquals(2, passed.size());
+    }
+
+    @Test
     void aBatchThatWaitsTooLongIsNotForwarded() {
         submit(batch("first"));
         Reply late = submit(batch("late"));

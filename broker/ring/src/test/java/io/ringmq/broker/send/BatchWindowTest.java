@@ -4,15 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.broker.call.BatchWindow;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.table.TestSteps;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.body.StepBody;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Origin;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,28 +30,51 @@ class BatchWindowTest {
     private static final Command SINGLE = Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", ""))
             .withBody(new byte[1]);
 
+    /** A key of 1,020 bytes. */
+    private static final String LONG_KEY = "€".repeat(340);
+
     private final TestRing ring = new TestRing();
     private final List<Reply> replies = new ArrayList<>();
 
     @BeforeEach
     void createTopic() {
         ring.createTopic("t", 1);
+        TestSteps.createTable(ring, "table");
     }
 
     private Reply send(int host, Command request) {
         Reply reply = new Reply(ring.connection);
         Objects.requireNonNull(ring.ring().handlers().find(request.code()))
                 .handler()
-                .handle(host == 0 ? request : LeaderFields.relayedSend(request, "127.0.0." + host + ":1"), reply);
+                .handle(host == 0 ? request : forwarded(request, "127.0.0." + host + ":1"), reply);
         return reply;
     }
 
+    private static Command forwarded(Command request, String client) {
+        return request.code() == RequestCode.COMMIT_STEP
+                ? Origin.of(null, client).stamp(LeaderFields.redirectable(request))
+                : LeaderFields.relayedSend(request, client);
+    }
+
+    private static Command puts(int count, String keyPrefix) {
+        List<StepBody.Write> writes = IntStream.range(0, count)
+                .mapToObj(i -> new StepBody.Write(
+                        "table", keyPrefix + i, StepBody.Kind.PUT, ByteBuffer.allocate(1), StepBody.ANY_VERSION, 0))
+                .toList();
+        return step(new StepBody(writes, List.of(), List.of()));
+    }
+
+    private static Command step(StepBody body) {
+        return Command.request(RequestCode.COMMIT_STEP, Map.of()).withBody(body.encode());
+    }
+
     private void whileFull(Runnable action) {
-        ring.beforeNextProposal(() -> {
-            ring.beforeNextProposal(action);
-            send(1, COSTLY);
-        });
-        ring.onWorker(() -> send(1, COSTLY));
+        ring.onWorker(() -> whileInFlight(2, COSTLY, action));
+    }
+
+    private void whileInFlight(int copies, Command request, Runnable action) {
+        ring.beforeNextProposal(copies == 1 ? action : () -> whileInFlight(copies - 1, request, action));
+        send(1, request);
     }
 
     @Test
@@ -95,5 +125,66 @@ class BatchWindowTest {
             ring.stepDown();
         });
         replies.get(0).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+    }
+
+    /** Checks the response to a forwarded batch that arrives while four copies of a request are slow to commit. */
+    private void assertResponseBehindFour(int responseCode, Command request) {
+        ring.onWorker(() -> whileInFlight(4, request, () -> {
+            replies.add(send(2, CHEAP));
+            ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
+        }));
+        replies.remove(0).response(responseCode);
+    }
+
+    @Test
+    void writesFillTheWindowByTheBytesOfTheirKeys() {
+        assertResponseBehindFour(ResponseCode.SYSTEM_BUSY, puts(128, LONG_KEY));
+        assertResponseBehindFour(ResponseCode.SUCCESS, puts(128, "short"));
+    }
+
+    @Test
+    void theWordsOfAKeyCountLikeTheKeysOfAMessage() {
+        assertResponseBehindFour(ResponseCode.SYSTEM_BUSY, puts(50, "w ".repeat(500)));
+        assertResponseBehindFour(ResponseCode.SUCCESS, puts(50, "ww".repeat(500)));
+    }
+
+    @Test
+    void messagesForACompactedTopicCountLikeWrites() {
+        String properties = "KEYS\1" + LONG_KEY + "\2";
+        Command batch = SendCostTest.batchOf(128, "", properties);
+        StepBody.Message message = new StepBody.Message("table", 0, 0, 1, properties, ByteBuffer.allocate(1));
+
+        assertResponseBehindFour(ResponseCode.SYSTEM_BUSY, batch.withField("b", "table"));
+        assertResponseBehindFour(
+                ResponseCode.SYSTEM_BUSY, step(new StepBody(List.of(), Collections.nCopies(128, message), List.of())));
+        assertResponseBehindFour(ResponseCode.SUCCESS, batch);
+    }
+
+    @Test
+    void otherClientsPassWaitingStepsAndEachConnectionKeepsItsOrder() {
+        whileFull(() -> replies.addAll(List.of(
+                send(1, puts(100, "a")), send(1, puts(100, "b")), send(1, puts(1, "c")), send(2, puts(1, "d")))));
+
+        assertEquals(
+                List.of(1L, 102L, 202L, 101L),
+                replies.stream()
+                        .map(reply -> StepBody.Committed.decode(
+                                        reply.response(ResponseCode.SUCCESS).body())
+                                .versions()
+                                .get(0))
+                        .toList());
+    }
+
+    @Test
+    void aForwardedStepIsRefusedBeforeItsFollowerTimesOut() {
+        whileFull(() -> {
+            replies.addAll(List.of(send(1, puts(2, "a")), send(0, puts(0, "")), send(0, puts(1, "b"))));
+            ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
+        });
+
+        replies.get(0).response(ResponseCode.SYSTEM_BUSY);
+        replies.get(1).response(ResponseCode.INVALID_PARAMETER);
+        replies.get(2).response(ResponseCode.SUCCESS);
+        assertEquals(1, ring.view().maxOffset("table", 0));
     }
 }

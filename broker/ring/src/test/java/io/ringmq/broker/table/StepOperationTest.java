@@ -231,19 +231,6 @@ class StepOperationTest {
     }
 
     @Test
-    void keyIndexEntriesAreChargedAsForSends() {
-        StepRequest wordy = step(IntStream.range(0, StepRequest.MAX_PARTS)
-                .mapToObj(i -> put("a", i + " w".repeat(500), "v"))
-                .toArray(StepRequest.Write[]::new));
-        whileInFlight(wordy, 4, () -> assertRefused(Reason.OVER_BUDGET, "pending keys", wordy));
-    }
-
-    private void whileInFlight(StepRequest step, int times, Runnable check) {
-        ring.beforeNextProposal(times == 1 ? check : () -> whileInFlight(step, times - 1, check));
-        run(ring, step).result();
-    }
-
-    @Test
     void ringAtAnEarlierFeatureLevelRefusesSteps() {
         try (TestRing old = TestRing.upgraded(null)) {
             assertTrue(run(old, step(put("a", "k", "v")))

@@ -32,7 +32,10 @@ final class TableGenerators {
         return List.of(
                 RemotingGenerator.of("table-put-largest", step, USE, TableGenerators::largest),
                 RemotingGenerator.of("table-widest-step", step, USE, TableGenerators::widest),
-                RemotingGenerator.of("table-expiring-keys", step, FILL, d -> newKeys(d, 1)),
+                RemotingGenerator.of("table-expiring-keys", step, FILL, d -> newKeys(d, 1))
+                        .withPriorityPatterns(LoadPattern.ONE_WAY, LoadPattern.SWARM),
+                RemotingGenerator.of("table-short-keys", step, USE, TableGenerators::shortKeys)
+                        .withPriorityPatterns(LoadPattern.SWARM),
                 RemotingGenerator.of("table-hot-lease", step, USE, TableGenerators::hotLease),
                 RemotingGenerator.of("table-new-keys", step, FILL, d -> newKeys(d, 0)),
                 RemotingGenerator.of(
@@ -92,6 +95,12 @@ final class TableGenerators {
     private static Command newKeys(GeneratorContext d, long timeToLiveMs) {
         List<StepBody.Write> writes =
                 d.times(d.upTo(StepBody.MAX_ITEMS), i -> put(d, d.name(RowProperties.MAX_KEY_BYTES), 1, timeToLiveMs));
+        return d.request().withBody(new StepBody(writes, List.of(), List.of()).encode());
+    }
+
+    /** The most writes for the fewest bytes. A follower forwards such a step together with small sends. */
+    private static Command shortKeys(GeneratorContext d) {
+        List<StepBody.Write> writes = d.times(d.upTo(StepBody.MAX_ITEMS), i -> put(d, "c" + i, 1, 1));
         return d.request().withBody(new StepBody(writes, List.of(), List.of()).encode());
     }
 
