@@ -74,27 +74,25 @@ public final class BatchWindow {
     public void submitSend(
             Call call, InetSocketAddress producer, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
         if (isBatch ? !window.isOpen() : window.hasBacklog() && window.hasBacklog(originOf(call, producer))) {
-            boolean isForwarded = !producer.equals(call.client().address());
-            await(call, originOf(call, producer), isForwarded, isBatch, outcome, store);
+            long maxWaitMs = producer.equals(call.client().address()) ? FairWindow.MAX_WAIT_MS : MAX_FORWARDED_WAIT_MS;
+            await(call, originOf(call, producer), maxWaitMs, isBatch, outcome, store);
         } else {
-            store.getAsLong();
+            long unused = store.getAsLong();
         }
     }
 
-    /** Like {@link #submitSend}, for a step. Every step counts as a batch. */
+    /** Like {@link #submitSend}, for a step. It waits like a forwarded batch, because the SDK gives an attempt 3 s. */
     public void submitStep(Call call, Outcome<?> outcome, LongSupplier store) {
         if (window.isOpen()) {
-            store.getAsLong();
+            long unused = store.getAsLong();
         } else {
-            Origin origin = ClientWorkers.originOf(call);
-            boolean isForwarded = !origin.connection().equals(call.client().hostAndPort());
-            await(call, origin, isForwarded, /* isBatch= */ true, outcome, store);
+            await(call, ClientWorkers.originOf(call), MAX_FORWARDED_WAIT_MS, /* isBatch= */ true, outcome, store);
         }
     }
 
     private void await(
-            Call call, Origin origin, boolean isForwarded, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
-        window.await(origin, isForwarded ? MAX_FORWARDED_WAIT_MS : FairWindow.MAX_WAIT_MS, timedOut -> {
+            Call call, Origin origin, long maxWaitMs, boolean isBatch, Outcome<?> outcome, LongSupplier store) {
+        window.await(origin, maxWaitMs, timedOut -> {
             Refusal notLeader = notLeading.get();
             boolean isLate = timedOut || call.isAbandoned();
             if (notLeader != null || (isLate && isBatch)) {

@@ -176,15 +176,22 @@ class BatchWindowTest {
     }
 
     @Test
-    void aForwardedStepIsRefusedBeforeItsFollowerTimesOut() {
+    void aStepIsRefusedBeforeItsFollowerOrClientTimesOut() {
         whileFull(() -> {
-            replies.addAll(List.of(send(1, puts(2, "a")), send(0, puts(0, "")), send(0, puts(1, "b"))));
+            replies.addAll(List.of(send(1, puts(2, "a")), send(0, puts(1, "b"))));
             ring.timer.advance(BatchWindow.MAX_FORWARDED_WAIT_MS);
         });
 
         replies.get(0).response(ResponseCode.SYSTEM_BUSY);
-        replies.get(1).response(ResponseCode.INVALID_PARAMETER);
-        replies.get(2).response(ResponseCode.SUCCESS);
-        assertEquals(1, ring.view().maxOffset("table", 0));
+        replies.get(1).response(ResponseCode.SYSTEM_BUSY);
+        assertEquals(0, ring.view().maxOffset("table", 0));
+    }
+
+    @Test
+    void anIllegalStepDoesNotBlockTheQueue() {
+        whileFull(() -> replies.addAll(List.of(send(0, puts(0, "")), send(0, puts(1, "a")))));
+
+        replies.get(0).response(ResponseCode.INVALID_PARAMETER);
+        replies.get(1).response(ResponseCode.SUCCESS);
     }
 }
