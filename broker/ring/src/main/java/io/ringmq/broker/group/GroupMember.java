@@ -19,10 +19,4 @@ public record GroupMember(
         ClientEndpoint endpoint,
         Language language,
         int version,
-        long lastSeenMs) {
-
-    /** Creates a member without a user. */
-    public GroupMember(String clientId, ClientEndpoint endpoint, Language language, int version, long lastSeenMs) {
-        this(clientId, null, endpoint, language, version, lastSeenMs);
-    }
-}
+        long lastSeenMs) {}

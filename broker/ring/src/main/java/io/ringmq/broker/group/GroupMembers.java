@@ -53,6 +53,7 @@ public final class GroupMembers {
     private final CatalogView catalog;
     private final Clock clock;
     private final Timer timer;
+    private final ThrottledBroadcasts broadcasts;
     private final long maxDepartedBytes;
     private volatile BiConsumer<String, ConsumerProfile> subscriptions = (group, profile) -> {};
     /** The directory of all replicas' consumers. It is null unless the ring has one address. */
@@ -79,6 +80,8 @@ public final class GroupMembers {
         this.catalog = catalog;
         this.clock = clock;
         this.timer = timer;
+        broadcasts = new ThrottledBroadcasts(
+                this::broadcast, clock::millis, timer.delayedBy(ThrottledBroadcasts.INTERVAL_MS));
     }
 
     /** Returns the consumer groups with members on this replica. */
@@ -329,10 +332,16 @@ public final class GroupMembers {
     }
 
     private void notifyMembers(String group) {
-        notifyClients(
+        broadcasts.request(
                 group,
-                Stream.concat(
-                        consumers.all(group).stream().map(GroupMember::endpoint), unregistered.of(group).stream()));
+                () -> consumers.hasMembers(group) || !unregistered.of(group).isEmpty());
+    }
+
+    private int broadcast(String group) {
+        List<GroupMember> members = consumers.all(group);
+        notifyClients(
+                group, Stream.concat(members.stream().map(GroupMember::endpoint), unregistered.of(group).stream()));
+        return members.size() + unregistered.of(group).size();
     }
 
     private void notifyClients(String group, Stream<ClientEndpoint> clients) {

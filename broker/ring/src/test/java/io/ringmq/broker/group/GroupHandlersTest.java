@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GroupHandlersTest {
@@ -55,6 +56,19 @@ class GroupHandlersTest {
         int quiet = first.sent.size();
         heartbeat("c2", second, 1);
         assertEquals(quiet, first.sent.size(), "an unchanged group tells nobody");
+    }
+
+    @Test
+    void membersThatJoinAtOnceShareTheirNotifications() {
+        List<FakeConnection> crowd =
+                IntStream.range(10, 510).mapToObj(FakeConnection::new).toList();
+        crowd.forEach(member -> heartbeat("c" + member.remoteAddress(), member, 1));
+        int sent = crowd.stream().mapToInt(member -> member.sent.size()).sum();
+        assertTrue(sent < 6_000, sent + " notifications");
+
+        crowd.forEach(member -> member.sent.clear());
+        ring.timer.advance(1_000);
+        crowd.forEach(member -> assertEquals(1, member.sent.size()));
     }
 
     @Test

@@ -99,6 +99,6 @@ class MemberTableTest {
     }
 
     private static GroupMember member(String clientId, ClientEndpoint endpoint, long seenMs) {
-        return new GroupMember(clientId, endpoint, Language.JAVA, 515, seenMs);
+        return new GroupMember(clientId, null, endpoint, Language.JAVA, 515, seenMs);
     }
 }

@@ -79,7 +79,8 @@ class AssignmentHandlerTest {
         for (String client : List.of("c2", "c1", "c3")) {
             membership
                     .consumers()
-                    .recordHeartbeat("cg", new GroupMember(client, ring.connection.endpoint(), Language.JAVA, 515, 0));
+                    .recordHeartbeat(
+                            "cg", new GroupMember(client, null, ring.connection.endpoint(), Language.JAVA, 515, 0));
         }
     }
 

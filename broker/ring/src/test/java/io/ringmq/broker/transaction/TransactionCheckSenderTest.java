@@ -119,7 +119,7 @@ class TransactionCheckSenderTest {
                 .producers
                 .recordHeartbeat(
                         TestTransactionProducer.GROUP,
-                        new GroupMember("client-" + port, producer.connection.endpoint(), Language.JAVA, 1, 0));
+                        new GroupMember("client-" + port, null, producer.connection.endpoint(), Language.JAVA, 1, 0));
         return producer;
     }
 

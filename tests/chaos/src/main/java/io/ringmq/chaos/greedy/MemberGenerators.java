@@ -82,10 +82,11 @@ final class MemberGenerators {
                                 List.of(new ProducerData(PRODUCERS)),
                                 List.of())),
                 RemotingGenerator.of(
-                        "heartbeat-of-members",
-                        code,
-                        FILL,
-                        d -> consuming(d, List.of(consumer(RingFixture.GROUP, List.of(all(RingFixture.WIDE)))))),
+                                "heartbeat-of-members",
+                                code,
+                                FILL,
+                                d -> consuming(d, List.of(consumer(RingFixture.GROUP, List.of(all(RingFixture.WIDE))))))
+                        .withPriorityPatterns(LoadPattern.CROWD),
                 RemotingGenerator.of(
                         "heartbeat-of-subscriptions",
                         code,
