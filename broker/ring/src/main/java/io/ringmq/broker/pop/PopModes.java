@@ -1,13 +1,13 @@
 package io.ringmq.broker.pop;
 
 import io.ringmq.broker.pop.PopCommand.Mode;
+import io.ringmq.broker.state.DeletionIndex;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.StateBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PopModes {
     private final Map<GroupTopic, Mode> modes = new ConcurrentHashMap<>();
+    private final DeletionIndex<GroupTopic> byTopic =
+            new DeletionIndex<>(index -> modes.keySet().forEach(key -> index.add(key.topic, key)));
+    private final DeletionIndex<GroupTopic> byGroup =
+            new DeletionIndex<>(index -> modes.keySet().forEach(key -> index.add(key.group, key)));
     private final PopUsage usage;
 
     private record GroupTopic(String group, String topic) {}
@@ -32,7 +36,7 @@ final class PopModes {
     /** Sets a mode, and returns whether it changed. */
     boolean set(StateBatch batch, Mode mode) {
         if (!mode.pop()) {
-            return remove(batch, mode);
+            return remove(batch, new GroupTopic(mode.group(), mode.topic()));
         }
         batch.put(
                 Family.POPS,
@@ -41,13 +45,22 @@ final class PopModes {
         return !mode.equals(put(new GroupTopic(mode.group(), mode.topic()), mode));
     }
 
-    void delete(StateBatch batch, Predicate<Mode> which) {
-        all().stream().filter(which).forEach(mode -> remove(batch, mode));
+    void deleteTopic(StateBatch batch, String topic) {
+        byTopic.remove(topic).stream().filter(modes::containsKey).forEach(key -> remove(batch, key));
     }
 
-    private boolean remove(StateBatch batch, Mode mode) {
-        batch.delete(Family.POPS, PopKeys.mode(mode.group(), mode.topic()));
-        return put(new GroupTopic(mode.group(), mode.topic()), null) != null;
+    void deleteGroup(StateBatch batch, String group) {
+        byGroup.remove(group).stream().filter(modes::containsKey).forEach(key -> remove(batch, key));
+    }
+
+    void published() {
+        byTopic.clear();
+        byGroup.clear();
+    }
+
+    private boolean remove(StateBatch batch, GroupTopic key) {
+        batch.delete(Family.POPS, PopKeys.mode(key.group, key.topic));
+        return put(key, null) != null;
     }
 
     /** Stores a mode in memory, or removes it if it is null. Returns the previous mode. */
@@ -55,6 +68,10 @@ final class PopModes {
         Mode before = mode == null ? modes.remove(key) : modes.put(key, mode);
         int grown = (mode == null ? 0 : 1) - (before == null ? 0 : 1);
         usage.queues.add(key.group, grown * PopUsage.ofMode(key.group, key.topic));
+        if (grown > 0) {
+            byTopic.add(key.topic, key);
+            byGroup.add(key.group, key);
+        }
         return before;
     }
 

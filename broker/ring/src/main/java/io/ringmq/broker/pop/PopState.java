@@ -28,10 +28,7 @@ import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class PopState implements StatePart, PopView {
 
     private final SharedState shared;
-    private final Map<GroupQueue, PopQueue> queues = new ConcurrentHashMap<>();
     private final DueBatches due = new DueBatches();
     private final PopUsage usage = new PopUsage();
+    private final PopQueues queues = new PopQueues(usage, this::dropInFlight);
     private final PopModes modes = new PopModes(usage);
     private final BatchHolders holders = new BatchHolders();
 
@@ -67,28 +64,22 @@ public final class PopState implements StatePart, PopView {
         switch (kind) {
             case PopKeys.CHECKPOINT -> {
                 PopBatch batch = PayloadReader.readAll("key of a checkpoint", key, PopBatch::read);
-                track(queue(batch.queue(), 0), PopCheckpoint.decode(batch, value));
+                track(queues.getOrCreate(batch.queue(), 0), PopCheckpoint.decode(batch, value));
             }
             case PopKeys.MODE -> modes.restore(value);
             case PopKeys.ORDERED -> {
-                PopQueue queue = queue(PayloadReader.readAll("key of an ordered batch", key, GroupQueue::read), 0);
+                PopQueue queue =
+                        queues.getOrCreate(PayloadReader.readAll("key of an ordered batch", key, GroupQueue::read), 0);
                 OrderedBatch ordered = OrderedBatch.decode(value);
                 queue.setOrdered(ordered);
                 usage.count(1, queue.key(), ordered);
                 holders.replace(queue.key(), null, ordered);
             }
             case PopKeys.QUEUE ->
-                queue(PayloadReader.readAll("key of a popped queue", key, GroupQueue::read), 0)
+                queues.getOrCreate(PayloadReader.readAll("key of a popped queue", key, GroupQueue::read), 0)
                         .restore(value);
             default -> throw new IllegalStateException("the store has a pop entry of an unknown kind: " + kind);
         }
-    }
-
-    private PopQueue queue(GroupQueue key, long nextOffset) {
-        return queues.computeIfAbsent(key, absent -> {
-            usage.queues.add(key.group(), PopUsage.ofQueue(key));
-            return new PopQueue(key, nextOffset);
-        });
     }
 
     private void track(PopQueue queue, PopCheckpoint decoded) {
@@ -153,7 +144,7 @@ public final class PopState implements StatePart, PopView {
         if (refusal != null) {
             return refusal;
         }
-        PopQueue queue = queue(take.queue(), take.nextOffset());
+        PopQueue queue = queues.getOrCreate(take.queue(), take.nextOffset());
         if (!take.offsets().isEmpty()) {
             if (queue.find(take.batch()) != null) {
                 return new Rejected(Reason.POPPED_MEANWHILE, "this batch already exists: " + take.batch());
@@ -171,7 +162,7 @@ public final class PopState implements StatePart, PopView {
         if (refusal != null) {
             return refusal;
         }
-        PopQueue queue = queue(take.queue(), take.nextOffset());
+        PopQueue queue = queues.getOrCreate(take.queue(), take.nextOffset());
         OrderedBatch taken = OrderedBatch.of(ordered, queue.ordered(), shared.time());
         setOrdered(batch, queue, taken);
         advance(batch, queue, take.nextOffset());
@@ -282,7 +273,7 @@ public final class PopState implements StatePart, PopView {
             return new Skipped();
         }
         boolean isNew = shared.featureLevel() < FeatureLevel.LEVEL_4
-                || queue(revival.batch().queue(), 0).addDeadLetter(batch, revival.offset());
+                || queues.getOrCreate(revival.batch().queue(), 0).addDeadLetter(batch, revival.offset());
         ackInOrder(batch, new Ack(revival.batch(), List.of(revival.offset()), true));
         return isNew ? new Applied(true) : new Skipped();
     }
@@ -387,35 +378,28 @@ public final class PopState implements StatePart, PopView {
 
     @Override
     public void topicDeleted(StateBatch batch, String topic) {
-        delete(batch, queue -> queue.topic().equals(topic), mode -> mode.topic().equals(topic));
+        queues.deleteTopic(batch, topic);
+        modes.deleteTopic(batch, topic);
     }
 
     @Override
     public void groupDeleted(StateBatch batch, String group) {
-        // Skip the scan if possible: one request can name a thousand groups, and few of them pop.
+        // Few groups pop, and the others need no scan.
         if (usage.queues.of(group) > 0) {
-            delete(
-                    batch,
-                    queue -> queue.group().equals(group),
-                    mode -> mode.group().equals(group));
+            queues.deleteGroup(batch, group);
+            modes.deleteGroup(batch, group);
         }
     }
 
     @Override
     public void groupExpired(StateBatch batch, String group) {
-        delete(batch, queue -> queue.group().equals(group), mode -> false);
+        queues.deleteGroup(batch, group);
     }
 
-    private void delete(StateBatch batch, Predicate<GroupQueue> queueFilter, Predicate<Mode> modeFilter) {
-        for (PopQueue queue : List.copyOf(queues.values())) {
-            if (queueFilter.test(queue.key())) {
-                dropInFlight(batch, queue);
-                queues.remove(queue.key());
-                usage.queues.add(queue.key().group(), -PopUsage.ofQueue(queue.key()));
-                batch.delete(Family.POPS, PopKeys.queue(queue.key()));
-            }
-        }
-        modes.delete(batch, modeFilter);
+    @Override
+    public void published() {
+        queues.published();
+        modes.published();
     }
 
     @Override

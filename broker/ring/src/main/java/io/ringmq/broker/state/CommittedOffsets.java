@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +31,8 @@ final class CommittedOffsets implements OffsetView {
     private static final long NONE = QueueOffsets.NONE;
 
     private final Map<String, GroupOffsets> byGroup = new ConcurrentHashMap<>();
+    private final DeletionIndex<String> groupsByTopic = new DeletionIndex<>(index ->
+            byGroup.forEach((name, group) -> group.byTopic.forEach((topic, offsets) -> index.add(topic, name))));
     private final AtomicLong bytes = new AtomicLong();
 
     private volatile Consumer<OffsetCommit> resets = reset -> {};
@@ -79,6 +82,7 @@ final class CommittedOffsets implements OffsetView {
             // Reuse the catalog's string, so that all groups share one copy of the topic name.
             TopicConfig topic = catalog.topic(commit.topic());
             group.byTopic.put(topic == null ? commit.topic() : topic.name(), offsets);
+            groupsByTopic.add(commit.topic(), commit.group());
             count(group, CatalogSizes.CONSUMED_TOPIC_BYTES);
         }
     }
@@ -171,8 +175,20 @@ final class CommittedOffsets implements OffsetView {
         putInMemory(commit, reset, epoch);
     }
 
-    void deleteTopic(StateBatch batch, String topic) {
-        byGroup.forEach((name, group) -> {
+    /** Like {@link #groupsConsuming}, on the apply thread. The result must be passed to {@link #deleteTopic}. */
+    Set<String> takeConsumers(String topic) {
+        return groupsByTopic.remove(topic).stream()
+                .filter(group -> hasProgress(group, topic))
+                .collect(Collectors.toSet());
+    }
+
+    void published() {
+        groupsByTopic.clear();
+    }
+
+    void deleteTopic(StateBatch batch, String topic, Set<String> consumers) {
+        consumers.forEach(name -> {
+            GroupOffsets group = Objects.requireNonNull(byGroup.get(name));
             QueueOffsets offsets = group.byTopic.remove(topic);
             if (offsets != null) {
                 offsets.forEach((queueId, offset) ->

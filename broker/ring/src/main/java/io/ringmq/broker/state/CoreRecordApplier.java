@@ -141,12 +141,12 @@ final class CoreRecordApplier implements StatePart {
 
     private ApplyResult deleteTopic(StateBatch batch, String name) {
         // Skip the search for an unknown topic: it scans all groups, and a client can send any number of unknown names.
-        Set<String> consumers = catalog.topic(name) == null ? Set.of() : offsets.groupsConsuming(name);
+        Set<String> consumers = catalog.topic(name) == null ? Set.of() : offsets.takeConsumers(name);
         Topic topic = catalog.deleteTopic(batch, name, consumers);
         if (topic != null) {
             shared.history().deleted(batch, topic);
             shared.queues().deleteTopic(batch, topic);
-            offsets.deleteTopic(batch, name);
+            offsets.deleteTopic(batch, name, consumers);
             features.forEach(feature -> feature.topicDeleted(batch, name));
         }
         return new Applied(topic != null);

@@ -175,6 +175,7 @@ public final class RingState {
         openBatch = null;
         failed = false;
         shared.publish(listener);
+        shared.offsets().published();
         for (StatePart part : parts) {
             part.published();
         }

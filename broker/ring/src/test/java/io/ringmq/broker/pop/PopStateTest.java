@@ -23,9 +23,11 @@ import io.ringmq.broker.state.WireMessages;
 import io.ringmq.store.record.MalformedRecordException;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.state.MemoryStateStore;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -234,5 +236,67 @@ class PopStateTest {
         reopen();
         assertEquals(-1, state.pops().nextPopOffset(QUEUE));
         assertEquals(PopView.NOTHING_IN_FLIGHT, state.pops().earliestDueMs());
+    }
+
+    private static ProposedRecord topic(String name) {
+        return Records.putTopic(TopicConfig.of(name, 1), false);
+    }
+
+    /** Returns records that give a group an offset, a popped queue and a mode. */
+    private static List<ProposedRecord> consume(String group, String topic) {
+        return List.of(
+                message(topic),
+                new PopCommand.Take(new GroupQueue(group, topic, 0), -1, 1, 1, 100, List.of(0L)).toRecord(),
+                new PopCommand.Mode(group, topic, true, 0).toRecord());
+    }
+
+    private long cpuNanosOf(List<ProposedRecord> entry) {
+        long beganNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        apply(entry.toArray(ProposedRecord[]::new));
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - beganNanos;
+    }
+
+    @Test
+    void aListOfDeletionsDoesNotScanAllGroupsForEachTopic() {
+        IntStream.range(0, 1_000).forEach(i -> one(topic("t" + i)));
+        long fillingNanos = IntStream.range(0, 20_000)
+                .mapToLong(i -> cpuNanosOf(consume("g" + i, i < 1_000 ? "t" + i : "t")))
+                .sum();
+
+        long deletingNanos = cpuNanosOf(IntStream.range(0, 1_000)
+                .mapToObj(i -> Records.deleteTopic("t" + i))
+                .toList());
+
+        assertEquals(19_000, state.pops().modeCount());
+        assertEquals(19_000, state.pops().usage().inFlight());
+        assertTrue(deletingNanos < 2 * fillingNanos, deletingNanos + " ns to delete, " + fillingNanos + " ns to fill");
+    }
+
+    @Test
+    void aDeletionSeesWhatItsEntryHasChangedSinceAnEarlierDeletion() {
+        apply(consume("gone", "t").toArray(ProposedRecord[]::new));
+        List<ProposedRecord> entry = new ArrayList<>(
+                List.of(topic("other"), Records.deleteTopic("other"), Records.deleteGroup("gone", true)));
+        entry.addAll(consume("new", "t"));
+        entry.add(Records.deleteTopic("t"));
+        apply(entry.toArray(ProposedRecord[]::new));
+
+        assertEquals(List.of(), state.pops().modes());
+        assertEquals(0, state.pops().usage().inFlight());
+        assertEquals(-1, state.shared().committedOffset("new", "t", 0));
+        assertEquals(List.of("new"), state.shared().formerConsumers("t"));
+    }
+
+    @Test
+    void aGroupThatReturnsWithinAnEntryIsDeletedAgain() {
+        List<ProposedRecord> entry = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            entry.addAll(consume("g", "t"));
+            entry.add(Records.deleteGroup("g", true));
+        }
+        apply(entry.toArray(ProposedRecord[]::new));
+
+        assertEquals(List.of(), state.pops().modes());
+        assertEquals(0, state.pops().usage().queues.of("g"));
     }
 }
