@@ -30,6 +30,9 @@ final class CommittedOffsets implements OffsetView {
 
     private static final long NONE = QueueOffsets.NONE;
 
+    /** The first deletions of a run look at each group, which is cheaper than indexing every topic of every group. */
+    private static final int UNINDEXED_DELETIONS = 8;
+
     private final Map<String, GroupOffsets> byGroup = new ConcurrentHashMap<>();
     private final DeletionIndex<String> groupsByTopic = new DeletionIndex<>(index ->
             byGroup.forEach((name, group) -> group.byTopic.forEach((topic, offsets) -> index.add(topic, name))));
@@ -40,6 +43,7 @@ final class CommittedOffsets implements OffsetView {
     private final CatalogState catalog;
     private final IdleGroups idle;
     private final Epochs epochs;
+    private int deletionsInRun;
 
     /** The offsets of one group. There is at least one. */
     private static final class GroupOffsets {
@@ -177,6 +181,9 @@ final class CommittedOffsets implements OffsetView {
 
     /** Like {@link #groupsConsuming}, on the apply thread. The result must be passed to {@link #deleteTopic}. */
     Set<String> takeConsumers(String topic) {
+        if (deletionsInRun++ < UNINDEXED_DELETIONS) {
+            return groupsConsuming(topic);
+        }
         return groupsByTopic.remove(topic).stream()
                 .filter(group -> hasProgress(group, topic))
                 .collect(Collectors.toSet());
@@ -184,6 +191,7 @@ final class CommittedOffsets implements OffsetView {
 
     void published() {
         groupsByTopic.clear();
+        deletionsInRun = 0;
     }
 
     void deleteTopic(StateBatch batch, String topic, Set<String> consumers) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys that belong to a topic or group, so that a thousand deletions share one scan of the state. The first deletion of
+ * Finds the keys that belong to a topic or group, so that a thousand deletions share one scan of the state. The first lookup of
  * a run builds the index, and its owner clears it after the run. Only the apply thread may use this class.
  */
 public final class DeletionIndex<K> {

@@ -275,8 +275,9 @@ class PopStateTest {
     @Test
     void aDeletionSeesWhatItsEntryHasChangedSinceAnEarlierDeletion() {
         apply(consume("gone", "t").toArray(ProposedRecord[]::new));
-        List<ProposedRecord> entry = new ArrayList<>(
-                List.of(topic("other"), Records.deleteTopic("other"), Records.deleteGroup("gone", true)));
+        List<ProposedRecord> entry = new ArrayList<>();
+        IntStream.range(0, 100).forEach(i -> entry.addAll(List.of(topic("other"), Records.deleteTopic("other"))));
+        entry.add(Records.deleteGroup("gone", true));
         entry.addAll(consume("new", "t"));
         entry.add(Records.deleteTopic("t"));
         apply(entry.toArray(ProposedRecord[]::new));
