@@ -174,8 +174,12 @@ final class GroupSnapshots implements Snapshots {
 
         @Override
         public boolean verify() throws IOException {
+            SnapshotException damage = snapshots.findDamage(manifest);
             synchronized (GroupSnapshots.this) {
-                return !closed && snapshots.verify(manifest);
+                if (!closed && damage != null) {
+                    snapshots.discardDamaged(manifest, damage);
+                }
+                return !closed && damage == null;
             }
         }
 

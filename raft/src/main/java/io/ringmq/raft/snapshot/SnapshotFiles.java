@@ -44,7 +44,7 @@ public final class SnapshotFiles {
     /** The indexes of the snapshots that are being copied to other replicas, with one element per copy. */
     private final List<Long> leased = new ArrayList<>();
 
-    private @Nullable Manifest newest;
+    private volatile @Nullable Manifest newest;
 
     private SnapshotFiles(Path root, String group) {
         this.root = root;
@@ -127,8 +127,8 @@ public final class SnapshotFiles {
         return root.resolve(name(index) + UNFINISHED);
     }
 
-    /** Returns the newest intact snapshot, or null. */
-    public synchronized @Nullable Manifest newest() {
+    /** Returns the newest intact snapshot, or null. Never blocks. */
+    public @Nullable Manifest newest() {
         return newest;
     }
 
@@ -275,19 +275,17 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Verifies the checksum of every file of a snapshot. A damaged snapshot is set aside.
+     * Verifies the checksum of every file of a leased snapshot. A damaged snapshot is set aside.
      *
      * @return whether the snapshot is intact
      * @throws IOException if the disk fails
      */
-    public synchronized boolean verify(Manifest manifest) throws IOException {
-        try {
-            requireIntact(manifest);
-            return true;
-        } catch (SnapshotException e) {
-            LOG.debug("Snapshot {} of group {} was verified and is not intact", manifest.index(), group, e);
-            return false;
+    public boolean verify(Manifest manifest) throws IOException {
+        SnapshotException damage = findDamage(manifest);
+        if (damage != null) {
+            discardDamaged(manifest, damage);
         }
+        return damage == null;
     }
 
     /**
@@ -303,7 +301,11 @@ public final class SnapshotFiles {
         if (manifest == null) {
             return null;
         }
-        requireIntact(manifest);
+        SnapshotException damage = findDamage(manifest);
+        if (damage != null) {
+            discardDamaged(manifest, damage);
+            throw damage;
+        }
         Path copy = stateDirectory.resolveSibling(stateDirectory.getFileName() + UNFINISHED);
         FileTree.delete(copy);
         FileTree.createDirectory(copy);
@@ -340,18 +342,22 @@ public final class SnapshotFiles {
         }
     }
 
-    private void requireIntact(Manifest manifest) throws IOException {
+    /**
+     * Reads all files of a leased snapshot, and returns its damage, or null if it is intact. It takes no lock, because
+     * the apply thread and votes would wait for the reads.
+     */
+    public @Nullable SnapshotException findDamage(Manifest manifest) throws IOException {
         for (Manifest.StateFile file : manifest.files()) {
             Path path = statePath(manifest, file);
             if (!Files.exists(path) || FileTree.checksum(path) != file.crc()) {
-                SnapshotException damage = new SnapshotException("its file " + file.name() + " is damaged");
-                discardDamaged(manifest, damage);
-                throw damage;
+                return new SnapshotException("its file " + file.name() + " is damaged");
             }
         }
+        return null;
     }
 
-    private void discardDamaged(Manifest manifest, SnapshotException damage) throws IOException {
+    /** Sets a damaged snapshot aside, unless it is already gone. */
+    public synchronized void discardDamaged(Manifest manifest, SnapshotException damage) throws IOException {
         if (newest != null && newest.index() == manifest.index()) {
             newest = null;
         }

@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.snapshot.Manifest.Members;
 import io.ringmq.store.commitlog.ChainPoint;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +99,27 @@ class SnapshotFilesTest {
         assertTrue(String.valueOf(damage.getMessage()).contains("CURRENT"), damage.toString());
         assertNull(files.newest());
         assertFalse(Files.exists(root.resolve("restored")));
+    }
+
+    @Test
+    void slowVerificationBlocksNeitherQueriesNorTheNextSnapshot() throws Exception {
+        SnapshotFiles files = open();
+        take(files, 10);
+        Manifest leased = Objects.requireNonNull(files.lease());
+        Path pipe = root.resolve("snapshots/00000000000000000010/state/CURRENT");
+        Files.delete(pipe);
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        FutureTask<Boolean> isIntact = new FutureTask<>(() -> files.verify(leased));
+        new Thread(isIntact).start();
+
+        // The pipe opens when the verification reaches it, and holds up the verification until it is closed.
+        try (OutputStream slowFile = Files.newOutputStream(pipe)) {
+            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> assertEquals(take(files, 20), files.newest()));
+            slowFile.write(0);
+        }
+
+        assertFalse(isIntact.get());
+        assertEquals(List.of("00000000000000000020", "damaged-00000000000000000010"), names());
     }
 
     @Test
