@@ -6,6 +6,7 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
+import io.ringmq.server.admin.ReplicaDigestBody;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,12 +27,11 @@ public final class GetDigestHandler implements RequestHandler {
     @Override
     public void handle(Command request, Responder responder) {
         long id = GetDigestHeader.parse(request).id();
-        CompletableFuture<Void> end = verification.end(id);
-        Timer.Timeout timeout = timer.after(WAIT_MS, () -> end.complete(null));
-        end.thenRun(() -> {
+        CompletableFuture<ReplicaDigestBody> end = verification.end(id);
+        Timer.Timeout timeout = timer.after(WAIT_MS, () -> end.complete(verification.result(id)));
+        end.thenAccept(digest -> {
             timeout.cancel();
-            responder.reply(request.reply(ResponseCode.SUCCESS, null)
-                    .withBody(verification.result(id).encode()));
+            responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(digest.encode()));
         });
     }
 }

@@ -3,17 +3,22 @@ package io.ringmq.broker.verify;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.server.admin.ReplicaDigestBody;
+import io.ringmq.store.FatalErrors;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.FrozenState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The digest of this replica at one mark, computed in steps. Thread-safe; the steps run on one thread at a time. */
+/**
+ * The digest of this replica at one mark, computed in steps. Calls of {@link #step} and {@link #abort} must not
+ * overlap. The other methods are thread-safe.
+ */
 final class ReplicaDigest {
     private final String nodeId;
     private final VerifyCommand mark;
@@ -21,9 +26,9 @@ final class ReplicaDigest {
     private final long toOffset;
     private final FrozenState state;
     private final Deque<DigestPart> todo = new ArrayDeque<>();
-    private final List<ReplicaDigestBody.Part> done = new ArrayList<>();
+    private final List<ReplicaDigestBody.Part> done = Collections.synchronizedList(new ArrayList<>());
     private final CompletableFuture<Void> end = new CompletableFuture<>();
-    private @Nullable String failure;
+    private volatile @Nullable String failure;
 
     /**
      * Prepares the digest without starting it.
@@ -57,31 +62,27 @@ final class ReplicaDigest {
         }
     }
 
-    /** Runs the next step. Returns false when the digest is complete or has failed. */
-    synchronized boolean step() {
-        DigestPart part = todo.peek();
-        if (part == null || failure != null) {
-            return false;
-        }
+    /** Runs the next step of a digest that has not ended. */
+    void step() {
+        DigestPart part = todo.element();
         try {
             if (!part.step()) {
                 todo.remove();
                 done.add(new ReplicaDigestBody.Part(part.name(), part.size(), Long.toHexString(part.digest())));
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            FatalErrors.report(e);
             // An unreadable part is a result that the caller needs to see.
             failure = part.name() + " cannot be read: " + e;
         }
-        if (failure == null && !todo.isEmpty()) {
-            return true;
+        if (failure != null || todo.isEmpty()) {
+            finish();
         }
-        finish();
-        return false;
     }
 
     /** Aborts the digest because a newer one has replaced it. */
-    synchronized void abort() {
-        if (!end.isDone()) {
+    void abort() {
+        if (!hasEnded()) {
             failure = "aborted in favour of a later verification";
             finish();
         }
@@ -92,12 +93,16 @@ final class ReplicaDigest {
         end.complete(null);
     }
 
-    /** Returns a future that completes when there are no steps left. */
-    CompletableFuture<Void> end() {
-        return end.copy();
+    /** Returns a future that completes with the result when there are no steps left. */
+    CompletableFuture<ReplicaDigestBody> end() {
+        return end.thenApply(ended -> toBody());
     }
 
-    synchronized ReplicaDigestBody toBody() {
-        return new ReplicaDigestBody(nodeId, index, toOffset - mark.fromOffset(), end.isDone(), done, failure);
+    boolean hasEnded() {
+        return end.isDone();
+    }
+
+    ReplicaDigestBody toBody() {
+        return new ReplicaDigestBody(nodeId, index, toOffset - mark.fromOffset(), hasEnded(), done, failure);
     }
 }

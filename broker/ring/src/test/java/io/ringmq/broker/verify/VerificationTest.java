@@ -1,6 +1,7 @@
 package io.ringmq.broker.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
@@ -17,10 +18,17 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.admin.ReplicaDigestBody;
 import io.ringmq.server.admin.ReplicaDigestBody.Part;
 import io.ringmq.store.state.Family;
+import io.ringmq.store.state.FrozenState;
+import io.ringmq.store.state.KeyRange;
+import io.ringmq.store.state.StateStore;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +43,34 @@ class VerificationTest {
     private final TestRing replica = ringWithMessages("first");
     private final TestRing identicalReplica = ringWithMessages("first");
     private final TestRing divergedReplica = ringWithMessages("other");
+    private final AtomicInteger openStates = new AtomicInteger();
+    private final Verification observed =
+            new Verification("n0", replica.ring().group().log(), EmptyState::new, replica.timer, Runnable::run);
+    private Runnable onScan = () -> {};
     private long nonce;
+
+    /** A state without entries, which reports its use. */
+    private final class EmptyState implements FrozenState {
+        EmptyState() {
+            openStates.incrementAndGet();
+        }
+
+        @Override
+        public byte @Nullable [] get(Family family, byte[] key) {
+            return null;
+        }
+
+        @Override
+        public synchronized void scan(Family family, KeyRange range, StateStore.Visitor visitor) {
+            onScan.run();
+        }
+
+        /** Waits for a scan, as a view of RocksDB does. */
+        @Override
+        public synchronized void close() {
+            openStates.decrementAndGet();
+        }
+    }
 
     private static TestRing ringWithMessages(String body) {
         TestRing ring = new TestRing();
@@ -130,6 +165,98 @@ class VerificationTest {
                 ReplicaDigestBody.decode(reply.response(ResponseCode.SUCCESS).body())
                         .index());
         assertTrue(get(replica, 1).ended());
+    }
+
+    @Test
+    void markDoesNotWaitForAStepOfTheDigestThatItEvicts() {
+        mark(0);
+        CompletableFuture<?> evicted = observed.end(0);
+
+        assertCompletesDuringNextStep(() -> {
+            for (int id = 1; id <= 2 * Verification.MAX_KEPT; id++) {
+                mark(id);
+            }
+        });
+
+        replica.timer.advance(Verification.PAUSE_MS);
+        assertTrue(evicted.isDone());
+        assertEquals(Verification.MAX_KEPT, openStates.get());
+    }
+
+    @Test
+    void queryDoesNotWaitForAStep() {
+        mark(0);
+        assertCompletesDuringNextStep(() -> assertFalse(observed.result(0).ended()));
+    }
+
+    @Test
+    void concurrentDigestsShareOneRateAndAllEnd() {
+        for (int id = 0; id < Verification.MAX_KEPT; id++) {
+            mark(id);
+        }
+        AtomicInteger scans = new AtomicInteger();
+        onScan = scans::incrementAndGet;
+
+        replica.timer.advance(3 * Verification.PAUSE_MS);
+        assertEquals(3, scans.get());
+        assertEquals(3, observed.result(Verification.MAX_KEPT - 1).parts().size(), "the newest goes first");
+
+        replica.timer.advance(Verification.MAX_KEPT * VERIFY_DURATION_MS);
+        for (int id = 0; id < Verification.MAX_KEPT; id++) {
+            assertTrue(observed.result(id).ended());
+            assertEquals(
+                    observed.result(id).logBytes(),
+                    part(observed.result(id), LOG).size());
+        }
+        assertEquals(0, openStates.get());
+    }
+
+    @Test
+    void waitingQueryLearnsThatItsDigestWasAborted() {
+        start(replica, 0, 0).response(ResponseCode.SUCCESS);
+        Reply waiting = replica.handle(signed(replica, RequestCode.GET_DIGEST, new GetDigestHeader(0)));
+        for (int id = 1; id <= Verification.MAX_KEPT; id++) {
+            start(replica, id, 0).response(ResponseCode.SUCCESS);
+        }
+        replica.timer.advance(Verification.PAUSE_MS);
+
+        ReplicaDigestBody digest =
+                ReplicaDigestBody.decode(waiting.response(ResponseCode.SUCCESS).body());
+        assertEquals("aborted in favour of a later verification", digest.failure());
+    }
+
+    @Test
+    void failedStepEndsOnlyItsOwnDigest() {
+        onScan = () -> {
+            onScan = () -> {};
+            throw new AssertionError("broken");
+        };
+        mark(0);
+        replica.timer.advance(VERIFY_DURATION_MS);
+        mark(1);
+        replica.timer.advance(VERIFY_DURATION_MS);
+
+        assertTrue(String.valueOf(observed.result(0).failure()).endsWith("broken"));
+        assertEquals(
+                observed.result(1).logBytes(), part(observed.result(1), LOG).size());
+        assertEquals(0, openStates.get());
+    }
+
+    private void mark(long id) {
+        observed.markApplied(
+                new VerifyCommand(id, 0), replica.ring().group().log().lastIndex());
+    }
+
+    private void assertCompletesDuringNextStep(Runnable task) {
+        CompletableFuture<Void> scanning = new CompletableFuture<>();
+        CompletableFuture<Void> completed = scanning.thenRunAsync(task).orTimeout(10, TimeUnit.SECONDS);
+        onScan = () -> {
+            onScan = () -> {};
+            scanning.complete(null);
+            completed.join();
+        };
+        replica.timer.advance(Verification.PAUSE_MS);
+        completed.join();
     }
 
     @Test
