@@ -4,6 +4,7 @@ import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.remoting.settings.TextFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *  dataDir/LOCK
  *  dataDir/IDENTITY       the owner of the data, and their feature level
  *  dataDir/LAST-START     distinguishes a copy of the directory from the original, see RestoredData
+ *  dataDir/LAST-START.guard  present while LAST-START is updated
  *  dataDir/MAINTENANCE    present if the node is in maintenance
  *  dataDir/RESTORING      present until a restore from a backup is complete, see RestoreTarget
  *  dataDir/audit/         the audit log, with access control
@@ -194,7 +196,12 @@ final class DataDirectory implements AutoCloseable {
                 Stream.concat(rings.stream(), storedRings().stream()).distinct().toList()) {
             directories.add(ring(ring));
         }
-        RestoredData.check(root, lockFile, directories);
+        RestoredData.check(root, this::touchLock, directories);
+    }
+
+    private void touchLock() throws IOException {
+        lockFile.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
+        lockFile.force(true);
     }
 
     /** Returns the node's maintenance state. */

@@ -2,11 +2,10 @@ package io.ringmq.broker.main;
 
 import io.ringmq.broker.ring.RestoredFlag;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,28 +19,37 @@ import org.slf4j.LoggerFactory;
  * {@code LOCK}, and records its change time in {@code LAST-START}. If the two differ at the next start, the directory
  * is a copy. A volume snapshot does preserve change times, so there the operator creates the file {@code RESTORED}
  * instead. In both cases each ring gets an empty file of that name in its own directory.
+ *
+ * <p>A crash between the two writes must not look like a copy. While {@code LOCK} changes, {@code LAST-START} therefore
+ * holds the change time of the temporary file {@code LAST-START.guard}.
  */
 final class RestoredData {
 
     static final String MARK = "RESTORED";
     static final String LAST_START = "LAST-START";
 
+    private static final String LOCK = "LOCK";
+    private static final String GUARD = LAST_START + ".guard";
     private static final Logger LOG = LoggerFactory.getLogger(RestoredData.class);
 
     private RestoredData() {}
 
+    /** The open file {@code LOCK}. Opening it again would release the lock. */
+    @FunctionalInterface
+    interface LockFile {
+        /** Writes to the file durably, which gives it a new change time. */
+        void touch() throws IOException;
+    }
+
     /**
      * Marks the rings if the directory was restored, and records this start.
      *
-     * @param lock the open file {@code LOCK}; opening it again would release the lock
      * @param rings the directories of the rings
      */
-    static void check(Path root, FileChannel lock, List<Path> rings) throws IOException {
+    static void check(Path root, LockFile lock, List<Path> rings) throws IOException {
         Path lastStart = root.resolve(LAST_START);
         boolean marked = Files.exists(root.resolve(MARK));
-        boolean copied = Files.exists(lastStart)
-                && !Arrays.equals(
-                        Files.readAllBytes(lastStart), changeTime(root).getBytes(StandardCharsets.UTF_8));
+        boolean copied = Files.exists(lastStart) && !isRecorded(root, LOCK) && !isRecorded(root, GUARD);
         if (marked || copied) {
             LOG.warn(
                     "dataDir {} {}; unless its rings are running on other nodes, they begin a new incarnation:"
@@ -54,9 +62,7 @@ final class RestoredData {
             DurableFile.delete(root, MARK);
         }
         try {
-            lock.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
-            lock.force(true);
-            DurableFile.write(root, LAST_START, changeTime(root));
+            recordStart(root, lock);
         } catch (IOException e) {
             // A node with a full disk must be able to start, in order to free space.
             LOG.warn(
@@ -66,9 +72,36 @@ final class RestoredData {
         }
     }
 
-    private static String changeTime(Path root) throws IOException {
+    private static void recordStart(Path root, LockFile lock) throws IOException {
+        try {
+            if (!isRecorded(root, GUARD)) {
+                // No rename, which would give the file a change time that is not durable.
+                Files.writeString(root.resolve(GUARD), "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+            }
+            DurableFile.write(root, LAST_START, changeTime(root, GUARD));
+            lock.touch();
+            DurableFile.write(root, LAST_START, changeTime(root, LOCK));
+        } catch (IOException e) {
+            // The old record must match no file, or a restore that skips unchanged files would go unnoticed.
+            Files.deleteIfExists(root.resolve(GUARD));
+            lock.touch();
+            throw e;
+        }
+        DurableFile.delete(root, GUARD);
+    }
+
+    /** Returns whether {@code LAST-START} holds the change time of a file. */
+    private static boolean isRecorded(Path root, String name) throws IOException {
+        Path lastStart = root.resolve(LAST_START);
+        return Files.exists(lastStart)
+                && Files.exists(root.resolve(name))
+                && Arrays.equals(
+                        Files.readAllBytes(lastStart), changeTime(root, name).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String changeTime(Path root, String name) throws IOException {
         boolean known = root.getFileSystem().supportedFileAttributeViews().contains("unix");
-        return (known ? Files.getAttribute(root.resolve("LOCK"), "unix:ctime") : "unknown") + "\n";
+        return (known ? Files.getAttribute(root.resolve(name), "unix:ctime") : "unknown") + "\n";
     }
 
     /** Marks the ring in a directory as restored. */
