@@ -73,13 +73,18 @@ class RejoinIT {
     }
 
     private static void wipeTwo(LocalCluster cluster) {
-        List<Integer> wiped = List.of(1, 2);
+        // The nameserver keeps the address of the last leader, so one of the empty nodes reports its status.
+        // The follower is killed first, so that no other node is elected.
+        int leader = cluster.awaitLeader(0);
+        List<Integer> wiped = List.of((leader + 1) % ClusterSpec.NODES, leader);
         wiped.forEach(cluster::kill);
         wiped.forEach(cluster::wipe);
         wiped.forEach(cluster::startNode);
         AdminTool admin = new AdminTool(cluster);
-        cluster.await()
-                .until("the advice", TIMEOUT, () -> admin.run("status").err().contains("unsafe-recover"));
+        cluster.await().until("the advice", TIMEOUT, () -> {
+            AdminTool.Outcome status = admin.run("status");
+            return status.out().contains("held_back") && status.err().contains("unsafe-recover");
+        });
         assertFalse(cluster.await()
                 .holds(SEVERAL_ELECTIONS, () -> !admin.run("status").err().contains("has no leader")));
         assertEquals(3, admin.run("status").exitCode());

@@ -195,6 +195,7 @@ final class RingReport {
 
     private Stream<String> healthyVoters(RingStatus ring) {
         return topology.votersOf(ring).stream()
+                .filter(ring::respondsAsVoter)
                 .filter(voter -> Topology.status(ring, voter)
                                 .filter(status -> status.failure() == null)
                                 .isPresent()

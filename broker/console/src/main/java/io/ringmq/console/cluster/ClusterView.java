@@ -18,12 +18,10 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -168,7 +166,7 @@ public final class ClusterView {
         rings.removeIf(ring -> retired.contains(ring.name()));
         ringsSeenMs.keySet().removeAll(retired);
         Map<String, List<String>> voters = new HashMap<>();
-        rings.forEach(ring -> voters.put(ring.name(), voters(ring).orElse(before.votersOf(ring))));
+        rings.forEach(ring -> voters.put(ring.name(), ring.voters().orElse(before.votersOf(ring))));
         return new Topology(
                 rings,
                 voters,
@@ -264,13 +262,6 @@ public final class ClusterView {
                                     address, null, reply.remark(), reply.code() == ResponseCode.NO_PERMISSION);
                 })
                 .exceptionally(malformed -> new ReplicaReport(address, null, malformed.getMessage()));
-    }
-
-    private static Optional<List<String>> voters(RingStatus ring) {
-        return ring.statuses()
-                .filter(status -> !status.raft().members().isEmpty())
-                .max(Comparator.comparingLong(status -> status.log().committedIndex()))
-                .map(status -> status.raft().members());
     }
 
     /**

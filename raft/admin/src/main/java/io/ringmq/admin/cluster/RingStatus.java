@@ -62,6 +62,25 @@ public record RingStatus(String name, List<ReplicaReport> replicas) {
                 .findFirst();
     }
 
+    /**
+     * Returns whether the node with this Raft address responded and knows that it is a voter. A node that has lost its
+     * disk may respond too, because the nameserver keeps the address of the last leader.
+     */
+    public boolean respondsAsVoter(String raftAddress) {
+        return statuses()
+                .map(ReplicaStatusBody::raft)
+                .anyMatch(raft ->
+                        raft.self().equals(raftAddress) && raft.members().contains(raftAddress));
+    }
+
+    /** Returns the voters according to the replica that has committed the most, or empty if no replica knows them. */
+    public Optional<List<String>> voters() {
+        return statuses()
+                .filter(status -> !status.raft().members().isEmpty())
+                .max(Comparator.comparingLong(status -> status.log().committedIndex()))
+                .map(status -> status.raft().members());
+    }
+
     /** Returns the statuses of the replicas that responded. */
     public Stream<ReplicaStatusBody> statuses() {
         return replicas.stream().map(ReplicaReport::status).filter(Objects::nonNull);
@@ -177,12 +196,10 @@ public record RingStatus(String name, List<ReplicaReport> replicas) {
      * leader accepts writes.
      */
     public boolean isHealthy() {
-        long voters = leader().map(ReplicaReport::status).stream()
-                .mapToLong(status -> status.raft().members().size())
-                .sum();
-        return voters > 0
+        List<String> voters = leader().isPresent() ? leaderView().members() : List.of();
+        return !voters.isEmpty()
                 && writeRefusal().isEmpty()
-                && statuses().count() >= voters
+                && voters.stream().allMatch(this::respondsAsVoter)
                 && statuses().allMatch(status -> status.failure() == null)
                 && releases().allMatch(release -> release.conflicts().isEmpty())
                 && replicas.stream().allMatch(replica -> replica.problem() == null);

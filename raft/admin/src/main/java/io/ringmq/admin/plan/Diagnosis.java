@@ -95,33 +95,29 @@ public final class Diagnosis {
     }
 
     private void reportNoLeader() {
-        List<String> voters = ring.statuses()
-                .map(status -> status.raft().members())
-                .filter(members -> !members.isEmpty())
-                .findFirst()
-                .orElse(List.of());
-        List<String> unreachable =
-                voters.stream().filter(voter -> !hasResponded(voter)).toList();
-        List<String> running = unreachable.stream()
-                .filter(voter -> portProbe.apply(voter) == PortListening.YES)
+        List<String> voters = ring.voters().orElse(List.of());
+        List<String> missing =
+                voters.stream().filter(voter -> !ring.respondsAsVoter(voter)).toList();
+        List<String> running = missing.stream()
+                .filter(voter -> hasResponded(voter) || portProbe.apply(voter) == PortListening.YES)
                 .toList();
         int majority = voters.size() / 2 + 1;
-        if (voters.size() - unreachable.size() >= majority) {
+        if (voters.size() - missing.size() >= majority) {
             report(
                     "has no leader and takes no messages; an election takes a second or two. If it stays so, the logs of its"
                             + " nodes tell why");
         } else if (!running.isEmpty()) {
-            reportEmptyVoters(unreachable, running, voters.size() - running.size() >= majority);
+            reportEmptyVoters(missing, running, voters.size() - running.size() >= majority);
         } else {
             report("has no leader and takes no messages"
                     + (voters.isEmpty()
                             ? ": none of its nodes reports its membership; start them"
                             : ": " + majority + " of its " + voters.size() + " voters have to run. Start "
-                                    + String.join(", ", unreachable)));
+                                    + String.join(", ", missing)));
         }
     }
 
-    /** Reports voters that run without being registered, as nodes do that have lost their disks. */
+    /** Reports voters that run without taking part, as nodes do that have lost their disks. */
     private void reportEmptyVoters(List<String> missing, List<String> running, boolean othersSuffice) {
         List<String> down =
                 missing.stream().filter(voter -> !running.contains(voter)).toList();

@@ -157,6 +157,40 @@ class DiagnosisTest {
         assertFalse(withOneDown.contains("unsafe-recover"), withOneDown);
     }
 
+    private static ReplicaReport withLog(int node, String role, List<String> members, long lastIndex) {
+        NodeView host = new NodeView(1, false, 0, null, null, null, null, null);
+        RaftView raft = new RaftView("h:" + node, role, 1, null, members, List.of(), List.of());
+        LogView log = new LogView(lastIndex, lastIndex, lastIndex, lastIndex, 0, lastIndex);
+        return new ReplicaReport(
+                "c:" + node,
+                new ReplicaStatusBody("r", "n" + node, raft, log, null, host, null, null, null, null),
+                null);
+    }
+
+    @Test
+    void aRingWithAnEmptyVoterIsNotHealthy() {
+        ReplicaReport leads = replica(0, "leader", null, HEARD_MS, SILENT_MS);
+        assertSays(
+                only(PortListening.YES, leads, first, withLog(2, "held_back", List.of(), 0)),
+                "h:2 runs and takes no part");
+    }
+
+    @Test
+    void theReplicaThatHasCommittedTheMostNamesTheVoters() {
+        ReplicaReport removed = withLog(2, "outsider", List.of("h:0", "h:1", "h:3"), 20);
+        assertSays(only(PortListening.NO, first, removed), "Start h:0, h:3");
+    }
+
+    @Test
+    void aLastLeaderThatRespondsWithAnEmptyDiskIsNoVoter() {
+        ReplicaReport empty = withLog(2, "held_back", List.of(), 0);
+        assertSays(only(PortListening.YES, first, empty), "take no part", "h:0, h:2", "unsafe-recover");
+        // A node that responds is running, even if its Raft port is closed to the operator.
+        String withOneDown = only(PortListening.UNKNOWN, first, empty);
+        assertSays(withOneDown, "Start h:0.", "tell why: h:2.");
+        assertFalse(withOneDown.contains("unsafe-recover"), withOneDown);
+    }
+
     @Test
     void reportsAWrongAdminKey() {
         ReplicaReport locked =
