@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.ringmq.admin.access.Account;
+import io.ringmq.admin.cluster.PortListening;
 import io.ringmq.chaos.fault.FaultContext;
 import io.ringmq.chaos.fault.FaultKind;
 import io.ringmq.chaos.fault.Namespaces;
@@ -149,6 +150,7 @@ class BalancerIT {
                 // The filter has to find the end of a frame that comes in many parts.
                 assertEquals(ResponseCode.SUCCESS, atLeader.call(SEND).code());
                 assertEquals(ResponseCode.SUCCESS, atLeader.call(PULL).code());
+                String leader = cluster.spec().clientAddress(cluster.awaitLeader(0), 0);
                 long fromMs = cluster.await().clock().millis();
                 CompletableFuture<Void> lasting = CompletableFuture.runAsync(() -> fault.inject(arena));
                 try {
@@ -157,6 +159,9 @@ class BalancerIT {
                     long cutMs = cluster.await().clock().millis() - fromMs;
                     System.out.println("balancer: " + fault + ": cut after " + cutMs + " ms");
                     assertTrue(cutMs < CUT_WITHIN.toMillis(), fault + ": " + cutMs + " ms");
+                    if (fault == FaultKind.KILL_LEADER) {
+                        awaitClosed(cluster, leader);
+                    }
                     try (Client again = new Client(cluster, null)) {
                         assertEquals(ResponseCode.SUCCESS, again.call(PULL).code(), fault::name);
                     }
@@ -166,6 +171,15 @@ class BalancerIT {
                 assertEquals(ResponseCode.SUCCESS, atFollower.call(PULL).code(), fault::name);
             }
         }
+    }
+
+    /**
+     * Waits until a killed node refuses connections. The kernel closes a process's sockets one by one, so the port may
+     * still accept a connection after another has ended, and that connection is cut too.
+     */
+    private static void awaitClosed(LocalCluster cluster, String address) {
+        cluster.await()
+                .until(address + " to close", CUT_WITHIN, () -> PortListening.probe(address) == PortListening.NO);
     }
 
     /** Waits until the balancer prefers the leader. With round robin only a third of its connections would go there. */
