@@ -62,11 +62,14 @@ final class ChannelExchange implements Exchange {
     /** The bytes received so far of the current message. */
     private long arrivedBytes;
 
+    /** A time of the connection's {@link TimeoutClock}. */
     private long arrivingSinceMs;
+
     private long cancelledMs = NEVER;
     private boolean hasRequest;
     private boolean hasHeaders;
     private boolean hasResponded;
+    private boolean isEndScheduled;
     private volatile boolean isEnded;
     private volatile boolean isRefused;
     private volatile ReadConfirmations.@Nullable Mark written;
@@ -85,7 +88,7 @@ final class ChannelExchange implements Exchange {
         this.method = method;
         this.memory = memory;
         responses = new CallResponseMemory(memory.unsent(), connection.unsentBytes);
-        arrivingSinceMs = connection.nowMs();
+        arrivingSinceMs = connection.timeoutClock.millis();
     }
 
     @Override
@@ -124,7 +127,7 @@ final class ChannelExchange implements Exchange {
         if (hasResponded || isEnded) {
             return;
         }
-        arrivingSinceMs = Math.min(arrivingSinceMs, connection.nowMs());
+        arrivingSinceMs = Math.min(arrivingSinceMs, connection.timeoutClock.millis());
         arrivedBytes += bytes;
         if (arrivedBytes > method.maxRequestBytes()) {
             refuse(
@@ -190,7 +193,7 @@ final class ChannelExchange implements Exchange {
 
     @Override
     public synchronized boolean send(MessageLite message) {
-        if (hasResponded || isEnded || !responses.send(message.getSerializedSize(), connection.nowMs())) {
+        if (hasResponded || isEnded || !responses.send(message.getSerializedSize(), connection.timeoutClock.millis())) {
             return false;
         }
         write(List.of(message));
@@ -212,7 +215,7 @@ final class ChannelExchange implements Exchange {
         for (MessageLite message : messages) {
             bytes += message.getSerializedSize();
         }
-        if (responses.send(bytes, connection.nowMs())) {
+        if (responses.send(bytes, connection.timeoutClock.millis())) {
             hasResponded = true;
             write(messages);
             call.close(Status.OK, new Metadata());
@@ -266,20 +269,45 @@ final class ChannelExchange implements Exchange {
 
     /** Ends the call, or closes its connection, if the client takes too long. */
     synchronized void checkTimeouts(long nowMs) {
+        long clientMs = connection.timeoutClock.millis();
         if (nowMs - ABANDONED_MS > cancelledMs) {
             hasRequest = false;
             releaseUnused();
-        } else if (responses.unreadMs(nowMs) > (memory.isUnsentScarce() ? LOW_MEMORY_TIMEOUT_MS : READ_TIMEOUT_MS)) {
+        } else if (connection.timeoutClock.isReadingPaused()) {
+            endIfLate();
+        } else if (!isEndScheduled && (isReadLate(clientMs) || isRequestLate(clientMs))) {
+            // If the event loop has stalled, the client's bytes may be waiting in the socket.
+            isEndScheduled = true;
+            connection.afterNextPoll(this::endIfLate);
+        }
+    }
+
+    private boolean isReadLate(long clientMs) {
+        return responses.unreadMs(clientMs) > (memory.isUnsentScarce() ? LOW_MEMORY_TIMEOUT_MS : READ_TIMEOUT_MS);
+    }
+
+    private boolean isRequestLate(long clientMs) {
+        long timeoutMs = memory.requests().isAbove(4) ? LOW_MEMORY_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
+        return clientMs - timeoutMs - arrivedBytes / BYTES_PER_MS > arrivingSinceMs;
+    }
+
+    private synchronized void endIfLate() {
+        long clientMs = connection.timeoutClock.millis();
+        isEndScheduled = false;
+        if (isReadLate(clientMs)) {
             connection.closeAsSlow();
-        } else if (nowMs
-                        - (memory.requests().isAbove(4) ? LOW_MEMORY_TIMEOUT_MS : REQUEST_TIMEOUT_MS)
-                        - arrivedBytes / BYTES_PER_MS
-                > arrivingSinceMs) {
-            refuse(
-                    AbortReason.SILENT,
-                    isStream()
-                            ? "no ring has admitted this stream in time, or its message has not come"
-                            : "the request has not come in time");
+        } else if (isRequestLate(clientMs)) {
+            refuseAsLate();
+        }
+    }
+
+    private void refuseAsLate() {
+        if (connection.timeoutClock.isReadingPaused()) {
+            refuse(AbortReason.BUSY, "this node is too busy to read the request in time; try again");
+        } else if (isStream()) {
+            refuse(AbortReason.SILENT, "no ring has admitted this stream in time, or its message has not come");
+        } else {
+            refuse(AbortReason.SILENT, "the request has not come in time");
         }
     }
 

@@ -30,6 +30,7 @@ final class GrpcChannel implements GrpcConnection {
     final AtomicLong unsentBytes = new AtomicLong();
 
     final ReadConfirmations reads;
+    final TimeoutClock timeoutClock;
 
     private final String id;
     private final Channel channel;
@@ -59,6 +60,7 @@ final class GrpcChannel implements GrpcConnection {
         this.onSlowReader = onSlowReader;
         address = (InetSocketAddress) channel.remoteAddress();
         reads = new ReadConfirmations(this::ping, this::timeout, uptimeMs);
+        timeoutClock = new TimeoutClock(uptimeMs);
         whenClosed(reads::onClosed);
     }
 
@@ -123,6 +125,15 @@ final class GrpcChannel implements GrpcConnection {
             loop.execute(task);
         } else {
             task.run();
+        }
+    }
+
+    /** Runs a task on the event loop once the loop has polled its sockets again, unless the loop stops. */
+    void afterNextPoll(Runnable task) {
+        EventLoop loop = channel.eventLoop();
+        if (!loop.isShuttingDown()) {
+            // Only a task that the loop itself schedules is certain to wait for the next pass.
+            loop.execute(() -> after(0, task));
         }
     }
 

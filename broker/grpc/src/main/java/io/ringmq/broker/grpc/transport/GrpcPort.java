@@ -161,7 +161,11 @@ public final class GrpcPort implements GrpcServer {
             add.accept(tls.detector(log));
             YieldQueue turns = yielded.computeIfAbsent(channel.eventLoop(), YieldQueue::new);
             add.accept(new TimeSlice(
-                    turns, memory.requests(), uptimeMs, new FrameScanner(connection.reads::onCancellation)));
+                    turns,
+                    memory.requests(),
+                    uptimeMs,
+                    connection.timeoutClock,
+                    new FrameScanner(connection.reads::onCancellation)));
             accepted.accept(connection);
             if (rejecting) {
                 channel.close();

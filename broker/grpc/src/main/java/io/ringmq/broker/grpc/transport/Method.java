@@ -20,7 +20,7 @@ public record Method(
     public enum AbortReason {
         /** A message from the client exceeds the limit of its method. */
         TOO_LARGE,
-        /** There is no memory for the call, or for its response. */
+        /** There is no memory for the call or for its response, or no time to read its request. */
         BUSY,
         /** The request did not arrive in time. */
         SILENT,

@@ -28,6 +28,7 @@ final class TimeSlice extends ChannelDuplexHandler {
     private final YieldQueue turns;
     private final SharedMemoryPool memory;
     private final LongSupplier uptimeMs;
+    private final TimeoutClock timeoutClock;
     private final FrameScanner frames;
     private final Queue<ByteBuf> unread = new ArrayDeque<>(1);
     private final AtomicLong heldBytes = new AtomicLong();
@@ -41,7 +42,13 @@ final class TimeSlice extends ChannelDuplexHandler {
      * @param memory counts the bytes that are read but not yet served. If it is exhausted they are served immediately,
      *     and their calls then find little memory too
      */
-    TimeSlice(YieldQueue turns, SharedMemoryPool memory, LongSupplier uptimeMs, FrameScanner frames) {
+    TimeSlice(
+            YieldQueue turns,
+            SharedMemoryPool memory,
+            LongSupplier uptimeMs,
+            TimeoutClock timeoutClock,
+            FrameScanner frames) {
+        this.timeoutClock = timeoutClock;
         this.frames = frames;
         this.turns = turns;
         this.memory = memory;
@@ -86,6 +93,7 @@ final class TimeSlice extends ChannelDuplexHandler {
 
     private void pauseReading(ChannelHandlerContext context) {
         hasYielded = true;
+        timeoutClock.setReadingPaused(true);
         context.channel().config().setAutoRead(false);
     }
 
@@ -101,6 +109,7 @@ final class TimeSlice extends ChannelDuplexHandler {
 
     private void resume(ChannelHandlerContext context) {
         hasYielded = false;
+        timeoutClock.setReadingPaused(false);
         releaseMemory();
         if (context.channel().isOpen()) {
             beganMs = NO_SLICE;

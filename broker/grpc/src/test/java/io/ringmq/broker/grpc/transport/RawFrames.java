@@ -26,13 +26,21 @@ final class RawFrames {
     }
 
     static ByteBuf call(ByteBuf out, int stream, int request) {
+        return request(headers(out, stream), stream, request);
+    }
+
+    static ByteBuf headers(ByteBuf out, int stream) {
         String path = "/" + MessagingServiceGrpc.getHeartbeatMethod().getFullMethodName();
         String headers = header(":method", "POST")
                 + header(":scheme", "http")
                 + header(":path", path)
                 + header("content-type", "application/grpc")
                 + header("te", "trailers");
-        frame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, headers.getBytes(StandardCharsets.UTF_8));
+        return frame(
+                out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, headers.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static ByteBuf request(ByteBuf out, int stream, int request) {
         return frame(
                 out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, new byte[] {0, 0, 0, 0, 1, (byte) request});
     }

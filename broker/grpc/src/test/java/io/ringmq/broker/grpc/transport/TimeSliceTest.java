@@ -175,7 +175,8 @@ class TimeSliceTest {
 
     private EmbeddedChannel install(EmbeddedChannel channel, YieldQueue turns, SharedMemoryPool memory, long pieceMs) {
         channel.pipeline()
-                .addLast(new TimeSlice(turns, memory, nowMs::get, new FrameScanner(() -> {})))
+                .addLast(new TimeSlice(
+                        turns, memory, nowMs::get, new TimeoutClock(nowMs::get), new FrameScanner(() -> {})))
                 .addLast(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext context, Object piece) {
