@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -54,8 +53,13 @@ final class Bystander implements AutoCloseable {
     private final @Nullable Credentials user;
     private final ClusterView view;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, NAME));
-    private final AtomicLong longestWaitMs = new AtomicLong();
-    private String last = "";
+    private volatile Wait longestWait = Wait.NONE;
+    private String lastFailure = "";
+
+    /** The time that a check took, and its name with its last failure. */
+    record Wait(long ms, String check) {
+        static final Wait NONE = new Wait(0, "");
+    }
 
     /**
      * @param acknowledged returns how many sends of the campaign have been acknowledged
@@ -90,12 +94,12 @@ final class Bystander implements AutoCloseable {
     }
 
     /** Returns the longest wait in the last round of checks. */
-    long longestWaitMs() {
-        return longestWaitMs.get();
+    Wait longestWait() {
+        return longestWait;
     }
 
     private Optional<String> firstFailure(List<String> nodes, Duration timeout) {
-        longestWaitMs.set(0);
+        longestWait = Wait.NONE;
         long before = acknowledged.getAsLong();
         Map<String, BooleanSupplier> checks = new LinkedHashMap<>();
         Command route = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Map.of("topic", NAME));
@@ -112,12 +116,15 @@ final class Bystander implements AutoCloseable {
         }
         checks.put("a send of the load", () -> acknowledged.getAsLong() > before);
         for (Map.Entry<String, BooleanSupplier> check : checks.entrySet()) {
-            last = "";
+            lastFailure = "";
             long beganMs = cluster.await().clock().millis();
             boolean served = cluster.await().holds(timeout, check.getValue());
-            longestWaitMs.accumulateAndGet(cluster.await().clock().millis() - beganMs, Math::max);
+            Wait wait = new Wait(cluster.await().clock().millis() - beganMs, check.getKey() + lastFailure);
+            if (wait.ms > longestWait.ms) {
+                longestWait = wait;
+            }
             if (!served) {
-                return Optional.of("a bystander waited " + timeout.toSeconds() + " s for " + check.getKey() + last);
+                return Optional.of("a bystander waited " + timeout.toSeconds() + " s for " + wait.check);
             }
         }
         return Optional.empty();
@@ -125,8 +132,11 @@ final class Bystander implements AutoCloseable {
 
     private boolean succeeds(String address, Command request) {
         Command response = view.call(address, request).orElse(null);
-        last = "; last " + RequestProbe.describe(response);
-        return response != null && response.code() == ResponseCode.SUCCESS;
+        if (response != null && response.code() == ResponseCode.SUCCESS) {
+            return true;
+        }
+        lastFailure = "; last " + RequestProbe.describe(response);
+        return false;
     }
 
     /** Makes the calls of a client that has just started. */
@@ -154,8 +164,11 @@ final class Bystander implements AutoCloseable {
     private boolean succeeds(GrpcConnection line, MethodDescriptor<?, ?> method, Message request) {
         GrpcConnection.CallResult response = line.invoke(method, NAME, request.toByteString(), CALL_TIMEOUT_MS)
                 .join();
-        last = "; last " + method.getBareMethodName() + ": " + response.describe();
-        return response.code() == Code.OK;
+        if (response.code() == Code.OK) {
+            return true;
+        }
+        lastFailure = "; last " + method.getBareMethodName() + ": " + response.describe();
+        return false;
     }
 
     private static Command send() {

@@ -272,10 +272,13 @@ public final class GreedyClient {
             }
             during(List.of(burst), tools.bystander.check(nodes)).ifPresent(problem -> found(what, problem));
             burst.failure().ifPresent(failure -> found(what, failure));
-            long waitSeconds = tools.bystander.longestWaitMs() / 1_000;
+            Bystander.Wait wait = tools.bystander.longestWait();
+            long waitSeconds = wait.ms() / 1_000;
             return how
                     + (burst.responseCounts().isEmpty() ? "" : " " + burst.responseCounts())
-                    + (waitSeconds == 0 ? "" : " (the bystander waited " + waitSeconds + " s)");
+                    + (waitSeconds == 0
+                            ? ""
+                            : " (the bystander waited " + waitSeconds + " s for " + wait.check() + ")");
         } finally {
             requireAllRunning(what);
         }

@@ -23,6 +23,9 @@ final class GrpcProbe implements AutoCloseable {
     private static final Set<Code> TRANSIENT =
             Set.of(Code.CODE_UNSPECIFIED, Code.HA_NOT_AVAILABLE, Code.INTERNAL_SERVER_ERROR);
 
+    /** Part of a refusal that shows starvation, and not a limit that the probe has reached. */
+    private static final String NOT_READ = "too busy to read";
+
     private final ConnectionPoller lines;
     private final GrpcConnection line;
     private final GeneratorContext draw;
@@ -56,7 +59,8 @@ final class GrpcProbe implements AutoCloseable {
             if (!retries || response.isFailure() || lines.nowMs() >= endMs) {
                 throw new NotServedException(
                         method.getBareMethodName() + " is answered " + response.describe(),
-                        response.code() == Code.TOO_MANY_REQUESTS);
+                        response.code() == Code.TOO_MANY_REQUESTS
+                                && !response.text().contains(NOT_READ));
             }
             lines.pollUntil(BETWEEN_ATTEMPTS_MS, () -> false);
         }
