@@ -25,6 +25,7 @@ final class ConnectionMemory {
     private final Map<EventLoop, PartialFramePool> partialFrames = new ConcurrentHashMap<>();
     private final Map<EventLoop, YieldQueue> yielded = new ConcurrentHashMap<>();
     private final Map<EventLoop, YieldQueue> yieldedForwarders = new ConcurrentHashMap<>();
+    private final Map<EventLoop, YieldQueue> yieldedExpensive = new ConcurrentHashMap<>();
     private final AtomicLongArray limitCounters = new AtomicLongArray(ServerLimit.values().length);
 
     private ConnectionMemory(SharedMemoryPool requests, EventLoops loops) {
@@ -81,6 +82,14 @@ final class ConnectionMemory {
      */
     YieldQueue yieldedForwardersOn(EventLoop loop) {
         return yieldedForwarders.computeIfAbsent(loop, YieldQueue::new);
+    }
+
+    /**
+     * Returns the queue for the connections with a small but {@linkplain InboundFrame#isExpensive expensive} frame.
+     * Ordinary heartbeats are among those, and must not wait for large frames.
+     */
+    YieldQueue yieldedExpensiveOn(EventLoop loop) {
+        return yieldedExpensive.computeIfAbsent(loop, YieldQueue::new);
     }
 
     @SuppressWarnings("EnumOrdinal")

@@ -51,14 +51,6 @@ final class Inbox implements PartialFramePool.Holder {
     /** The number of ticks allowed for each {@link #SMALL_FRAME_BYTES} of a frame. */
     private static final int DEADLINE_TICKS = 30;
 
-    /** The heap overhead of a request. The next constant is that of each of its fields. */
-    private static final int REQUEST_OVERHEAD_BYTES = 256;
-
-    private static final int FIELD_OVERHEAD_BYTES = 96;
-
-    /** The heap overhead of a {@linkplain Trait#LIST_BODY list body}, per byte of the body. */
-    private static final int LIST_OVERHEAD_FACTOR = 3;
-
     private final ChannelConnection connection;
     private final Channel channel;
     private final ConnectionContext context;
@@ -79,11 +71,11 @@ final class Inbox implements PartialFramePool.Holder {
     private boolean shedding;
     private boolean windowFull;
 
-    /** The bytes that the incomplete frame has reserved in the server's request pool. */
+    /** The bytes that the incomplete or deferred frame has reserved in the server's request pool. */
     private long reservedBytes;
 
-    /** A complete large frame that waits in the {@link YieldQueue}, and keeps its reservation meanwhile. */
-    private @Nullable InboundFrame deferred;
+    /** A complete frame that waits in a {@link YieldQueue}, and has a reservation meanwhile. */
+    private @Nullable Deferred deferred;
 
     private long inFlightBytes;
     private boolean inPartialFramePool;
@@ -91,7 +83,10 @@ final class Inbox implements PartialFramePool.Holder {
     private boolean decoding;
     private boolean closed;
     private @Nullable Future<?> timer;
+    private volatile boolean forwardsRequests;
     private volatile boolean forwardsSmallRequests;
+
+    private record Deferred(InboundFrame frame, YieldQueue queue) {}
 
     Inbox(ChannelConnection connection, Channel channel, ConnectionContext context) {
         this.connection = connection;
@@ -137,8 +132,11 @@ final class Inbox implements PartialFramePool.Holder {
 
     /** Recognizes another node's connection by a request that has passed the gate. May be called from any thread. */
     void onAdmitted(Command request) {
-        if (!forwardsSmallRequests && Origin.isForwarded(request) && !RequestSpec.isBulky(request)) {
-            forwardsSmallRequests = true;
+        if (!forwardsSmallRequests && Origin.isForwarded(request)) {
+            forwardsRequests = true;
+            if (!RequestSpec.isBulky(request)) {
+                forwardsSmallRequests = true;
+            }
         }
     }
 
@@ -157,7 +155,7 @@ final class Inbox implements PartialFramePool.Holder {
         decoding = true;
         try {
             if (deferred != null && !yielded) {
-                receiveLarge(deferred);
+                receiveAndCharge(deferred.frame, deferred.queue);
             }
             for (ByteBuf in = unread.peek();
                     in != null && (!yielded || shedding) && ensureFrameMemory();
@@ -215,23 +213,48 @@ final class Inbox implements PartialFramePool.Holder {
         decoder.grow();
     }
 
-    /** A single large frame can take longer than a slice, so it waits if others have used up the shared slice. */
+    /** A single frame can take as long as a slice, so it waits if others of its kind have used up their shared slice. */
     private void receiveOrDefer(InboundFrame frame) {
-        if (reservedBytes == 0 || shedding) {
+        boolean isLarge = reservedBytes > 0;
+        if (shedding || !(isLarge || (frame.isExpensive() && !limits.client() && !forwardsRequests))) {
             receive(frame);
-        } else if (yieldQueue().isSpent() && yieldQueue().addLarge(this::resume)) {
-            deferred = frame;
+            return;
+        }
+        YieldQueue queue = isLarge ? yieldQueue() : context.memory().yieldedExpensiveOn(channel.eventLoop());
+        if (queue.isSpent() && !isLarge && !reserveToWait(frame, queue)) {
+            connection.onFrameComplete();
+            releaseFrame();
+            connection.refuse(frame.command(), ServerLimit.REQUEST_BYTES, overloadRemark());
+        } else if (queue.isSpent() && (isLarge ? queue.addLarge(this::resume) : queue.addShared(this::resume))) {
+            deferred = new Deferred(frame, queue);
             yielded = true;
         } else {
-            receiveLarge(frame);
+            receiveAndCharge(frame, queue);
         }
     }
 
-    private void receiveLarge(InboundFrame frame) {
+    /** Reserves memory for a small frame and the bytes behind it. A long queue must leave most of the pool to others. */
+    private boolean reserveToWait(InboundFrame frame, YieldQueue queue) {
+        long cost = requests.cost(frame.heapBytes() + unreadBytes());
+        if ((queue.isLong() && requests.isAbove(3)) || !requests.take(cost)) {
+            return false;
+        }
+        portBytes.addAndGet(cost);
+        reservedBytes = cost;
+        return true;
+    }
+
+    private int unreadBytes() {
+        return unread.isEmpty()
+                ? 0
+                : unread.stream().mapToInt(ByteBuf::capacity).sum();
+    }
+
+    private void receiveAndCharge(InboundFrame frame, YieldQueue queue) {
         deferred = null;
         long beganNanos = connection.nowNanos();
         receive(frame);
-        yieldQueue().charge(connection.nowNanos() - beganNanos);
+        queue.charge(connection.nowNanos() - beganNanos);
     }
 
     private YieldQueue yieldQueue() {
@@ -252,7 +275,7 @@ final class Inbox implements PartialFramePool.Holder {
             connection.refuse(command, ServerLimit.REQUEST_BYTES, OVERLOAD);
             return;
         }
-        long cost = requests.cost(heapBytes(frame));
+        long cost = requests.cost(frame.heapBytes());
         if (!wasReserved && inFlightBytes + cost > ConnectionLimits.GUARANTEED_BYTES && requests.isAbove(9)) {
             releaseFrame();
             connection.refuse(command, ServerLimit.REQUEST_BYTES, overloadRemark());
@@ -281,18 +304,6 @@ final class Inbox implements PartialFramePool.Holder {
         }
         window.onRequest(cost);
         return nowNanos;
-    }
-
-    /** Estimates the heap size of a request. The header counts twice: in the frame, and as strings. */
-    private static long heapBytes(InboundFrame frame) {
-        Command request = frame.command();
-        return 2L * frame.sizeBytes()
-                - request.body().remaining()
-                + (RequestSpec.has(request.code(), Trait.LIST_BODY)
-                        ? (long) LIST_OVERHEAD_FACTOR * request.body().remaining()
-                        : 0)
-                + REQUEST_OVERHEAD_BYTES
-                + (long) FIELD_OVERHEAD_BYTES * request.fields().size();
     }
 
     private String overloadRemark() {
@@ -324,10 +335,7 @@ final class Inbox implements PartialFramePool.Holder {
         if (limits.client() || closed) {
             return;
         }
-        int heldBytes = decoder.heldBytes();
-        if (!unread.isEmpty()) {
-            heldBytes += unread.stream().mapToInt(ByteBuf::capacity).sum();
-        }
+        int heldBytes = decoder.heldBytes() + unreadBytes();
         connection.recordPartialFrame(heldBytes, decoder.arrivedBytes());
         if (timer == null && decoder.isMidFrame()) {
             timer = connection.afterTicks(1, this::tick);

@@ -17,6 +17,8 @@ public final class YieldQueue {
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final int LONG_QUEUE = 32;
+
     private final EventLoop loop;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     /** The connections with a large frame whose turn has come during the pause. */
@@ -62,6 +64,10 @@ public final class YieldQueue {
     /** Returns whether the slice that all connections share is used up. */
     public boolean isSpent() {
         return paused || chargedNanos > Inbox.SLICE_NANOS;
+    }
+
+    boolean isLong() {
+        return waiting.size() >= LONG_QUEUE;
     }
 
     /** Counts time against a slice that all connections share. The next resumption begins a new slice. */

@@ -12,12 +12,14 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,7 @@ class FloodsTest {
                     (request, responder) -> held.add(() -> succeed(request, responder)))
             .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
+            .on(RequestCode.SEND_REPLY_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
             .on(CALL_BACK, Cost.EVENT_LOOP, FloodsTest::callBack)
             .build();
@@ -145,8 +148,9 @@ class FloodsTest {
         }
     }
 
-    @Test
-    void manyConnectionsWithOneLargeRequestEachYieldTheEventLoop() {
+    @ParameterizedTest
+    @ValueSource(ints = {4 << 10, Inbox.SMALL_FRAME_BYTES})
+    void manyConnectionsWithOneSlowRequestEachYieldTheEventLoop(int bodyBytes) {
         List<RemotingClient> crowd = IntStream.range(0, 60)
                 .mapToObj(i -> new RemotingClient(ClientOptions.defaults(), handlers, clientLoops))
                 .toList();
@@ -154,9 +158,9 @@ class FloodsTest {
             crowd.forEach(
                     each -> each.invoke(address, request(ECHO), TIMEOUT_MS).join());
             callAsBystander();
-            Command large = request(SLOW).withBody(new byte[Inbox.SMALL_FRAME_BYTES]);
+            Command withBody = request(SLOW).withBody(new byte[bodyBytes]);
             List<CompletableFuture<Command>> slow = crowd.stream()
-                    .map(each -> each.invoke(address, large, TIMEOUT_MS))
+                    .map(each -> each.invoke(address, withBody, TIMEOUT_MS))
                     .toList();
             int request = 0;
             for (; slowlyServed.get() < slow.size(); request += slowlyServed.get() > 0 ? 1 : 0) {
@@ -168,6 +172,51 @@ class FloodsTest {
         } finally {
             crowd.forEach(RemotingClient::close);
         }
+    }
+
+    @Test
+    void waitingExpensiveRequestsLeaveMostOfThePoolToOthers() {
+        assertEquals(
+                Set.of(ResponseCode.SUCCESS, ResponseCode.SYSTEM_BUSY), responseCodesOfACrowd(request(ECHO), SLOW));
+    }
+
+    @Test
+    void repliesAreNotExpensiveRequests() {
+        assertEquals(
+                Set.of(ResponseCode.SUCCESS), responseCodesOfACrowd(request(ECHO), RequestCode.SEND_REPLY_MESSAGE));
+    }
+
+    @Test
+    void expensiveRequestsOfFollowersAreNotRefused() {
+        Command forwarded = Origin.of(null, "127.0.0.1:1").stamp(LeaderFields.redirectable(request(ECHO)));
+        assertEquals(Set.of(ResponseCode.SUCCESS), responseCodesOfACrowd(forwarded, SLOW));
+    }
+
+    /** Greets a server on many connections, and then sends requests that together take half of its pool. */
+    private Set<Integer> responseCodesOfACrowd(Command greeting, int code) {
+        ServerOptions littleMemory = new ServerOptions("127.0.0.1", 0, 100, 1 << 20, 1 << 20, 120, 1, 1);
+        List<RemotingClient> crowd = IntStream.range(0, 44)
+                .mapToObj(i -> new RemotingClient(ClientOptions.defaults(), handlers, clientLoops))
+                .toList();
+        try (RemotingServer small = new RemotingServer(littleMemory, handlers, ConnectionListener.NONE, loops)) {
+            String target = "127.0.0.1:" + small.start();
+            crowd.forEach(each -> each.invoke(target, greeting, TIMEOUT_MS).join());
+            return responseCodes(crowd, target, request(code).withBody(new byte[12 << 10]));
+        } finally {
+            crowd.forEach(RemotingClient::close);
+        }
+    }
+
+    /** Sends a request from each client, and lets the server read only when all are written. */
+    private Set<Integer> responseCodes(List<RemotingClient> clients, String target, Command request) {
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        loops.group().execute(written::join);
+        List<CompletableFuture<Command>> responses = clients.stream()
+                .map(each -> each.invoke(target, request, TIMEOUT_MS))
+                .toList();
+        // The flushes are tasks that follow the writes.
+        clientLoops.group().execute(() -> clientLoops.group().execute(() -> written.complete(true)));
+        return responses.stream().map(response -> response.join().code()).collect(Collectors.toSet());
     }
 
     @Test
