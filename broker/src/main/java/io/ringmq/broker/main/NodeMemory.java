@@ -38,9 +38,7 @@ final class NodeMemory {
                 directBytes >> 20);
         shortage(plan, directBytes).ifPresent(advice -> {
             // A small heap with the default settings is a normal way to run a node under light load.
-            boolean isSet = plan.givenRequestBytes().isPresent()
-                    || plan.givenPendingBytes().isPresent()
-                    || plan.heapBytes() >= MemoryPlan.smallestHeapBytes(plan.rings());
+            boolean isSet = hasGivenLimits(plan) || plan.heapBytes() >= MemoryPlan.smallestHeapBytes(plan.rings());
             LOG.atLevel(isSet ? Level.WARN : Level.INFO)
                     .log(
                             "the node may run out of memory if clients reach all limits at once, since it needs a reserve beyond them; {}",
@@ -53,11 +51,12 @@ final class NodeMemory {
         if (plan.fitsHeap()) {
             return plan.fitsDirect(directBytes) ? Optional.empty() : Optional.of("raise -XX:MaxDirectMemorySize");
         }
-        long smallestBytes = MemoryPlan.smallestHeapBytes(plan.rings());
-        return Optional.of(
-                plan.heapBytes() < smallestBytes
-                        ? "give it a heap of at least " + (smallestBytes >> 20) + " MiB (-Xmx)"
-                        : "lower maxRequestBytesInFlight or maxPendingBytes, or give it a larger heap (-Xmx)");
+        return Optional.of((hasGivenLimits(plan) ? "lower maxRequestBytesInFlight or maxPendingBytes, or " : "")
+                + "give it a heap of at least " + (plan.sufficientHeapBytes() >> 20) + " MiB (-Xmx)");
+    }
+
+    private static boolean hasGivenLimits(MemoryPlan plan) {
+        return plan.givenRequestBytes().isPresent() || plan.givenPendingBytes().isPresent();
     }
 
     /**

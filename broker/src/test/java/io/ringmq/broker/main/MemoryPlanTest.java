@@ -64,9 +64,20 @@ class MemoryPlanTest {
         }
         assertTrue(withBackup(SMALLEST, 512 * MIB).fitsHeap());
         assertTrue(withBackup(plan(256 * MIB, 1, false, false), 256 * MIB).fitsHeap());
-        assertTrue(NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB)
-                .orElseThrow()
-                .contains("larger heap"));
+        assertEquals(
+                Optional.of("give it a heap of at least 512 MiB (-Xmx)"),
+                NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB));
+    }
+
+    @Test
+    void theAdvisedHeapEndsTheWarning() {
+        for (MemoryPlan plan : defaultPlans()) {
+            NodeMemory.shortage(withBackup(plan, plan.heapBytes() / 2), 64 * GIB)
+                    .ifPresent(advice -> {
+                        long advisedBytes = Long.parseLong(advice.replaceAll("\\D", "")) * MIB;
+                        assertTrue(withBackup(plan, advisedBytes).fitsHeap(), () -> plan + ": " + advice);
+                    });
+        }
     }
 
     private static MemoryPlan withBackup(MemoryPlan plan, long heapBytes) {

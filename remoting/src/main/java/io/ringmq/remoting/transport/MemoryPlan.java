@@ -270,6 +270,17 @@ public record MemoryPlan(
         return plannedHeapBytes() + heapReserveBytes() <= heapBytes;
     }
 
+    /** Returns the next multiple of 64 MiB, from this heap and {@link #smallestHeapBytes} on, into which the shares fit. */
+    public long sufficientHeapBytes() {
+        long stepBytes = 64 * MIB;
+        long bytes = Math.max(smallestHeapBytes(rings), (heapBytes + stepBytes - 1) / stepBytes * stepBytes);
+        while (!new MemoryPlan(bytes, rings, grpc, nameserver, backup, givenRequestBytes, givenPendingBytes)
+                .fitsHeap()) {
+            bytes += stepBytes;
+        }
+        return bytes;
+    }
+
     /**
      * Returns the sum of all shares of the direct memory. Two users of the heap also count here: a gRPC call is in
      * direct memory until it has arrived, and so is a connection's incomplete TLS record, which is 2/5 of its cost.
