@@ -60,7 +60,7 @@ final class StatusReport {
             ring.replicas().forEach(replica -> text.append(describe(replica, leaderLog, peers)));
             peers.values().forEach(peer -> text.append(describe(peer)));
         }
-        rings.forEach(ring -> text.append(level(ring)));
+        rings.forEach(ring -> text.append(singleVoter(ring)).append(level(ring)));
         nodesByRemark(rings)
                 .forEach((remark, nodes) -> text.append("    ")
                         .append(remark)
@@ -78,6 +78,13 @@ final class StatusReport {
         return (broker.brokerName() + ": a foreign broker (Apache RocketMQ) of cluster " + broker.cluster() + " at "
                         + String.join(", ", new TreeMap<>(broker.brokerAddrs()).values()) + "; left alone")
                 .replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+    }
+
+    /** A restore or a recovery leaves one voter, and the ring is healthy although the other nodes are missing. */
+    private static String singleVoter(RingStatus ring) {
+        return ring.voters().orElse(List.of()).size() == 1
+                ? "    " + ring.name() + " has only one voter and cannot fail over; raft-admin add adds a node\n"
+                : "";
     }
 
     private static String level(RingStatus ring) {

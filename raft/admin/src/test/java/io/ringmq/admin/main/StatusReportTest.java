@@ -46,6 +46,23 @@ class StatusReportTest {
     }
 
     @Test
+    void aRingWithOneVoterGetsARemarkAndStaysHealthy() {
+        ReplicaStatusBody old = Objects.requireNonNull(leader.status());
+        RaftView raft = new RaftView("h:0", "leader", 2, "h:0", List.of("h:0"), List.of(), List.of());
+        ReplicaStatusBody status =
+                new ReplicaStatusBody("r", "n0", raft, old.log(), null, old.node(), null, null, null, null);
+        RingStatus alone = new RingStatus("r", List.of(new ReplicaReport("c:0", status, null)));
+        RingStatus withUnreachableVoters = new RingStatus("s", List.of(leader));
+
+        String table = StatusReport.table(List.of(alone, withUnreachableVoters));
+
+        assertTrue(alone.isHealthy());
+        assertEquals(
+                List.of("    r has only one voter and cannot fail over; raft-admin add adds a node"),
+                table.lines().filter(line -> line.contains("one voter")).toList());
+    }
+
+    @Test
     void theLeaderWithTheHighestTermIsShown() {
         ReplicaReport deposed = replica(2, "leader", 1, 80, null);
         assertEquals(
