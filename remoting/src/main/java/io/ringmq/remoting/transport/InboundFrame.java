@@ -1,7 +1,6 @@
 package io.ringmq.remoting.transport;
 
 import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.RequestSpec.Trait;
 
 /**
@@ -33,22 +32,9 @@ record InboundFrame(Command command, int sizeBytes) {
 
     /**
      * Returns whether this is a request that may take milliseconds to parse, such as a heartbeat with hundreds of
-     * subscriptions. Message bodies are only copied, so their size does not count.
+     * subscriptions.
      */
     boolean isExpensive() {
-        if (sizeBytes <= CHEAP_BYTES || command.isResponse()) {
-            return false;
-        }
-        return switch (command.code()) {
-            case RequestCode.SEND_MESSAGE,
-                    RequestCode.SEND_MESSAGE_V2,
-                    RequestCode.SEND_BATCH_MESSAGE,
-                    RequestCode.SEND_REPLY_MESSAGE,
-                    RequestCode.SEND_REPLY_MESSAGE_V2,
-                    RequestCode.CONSUMER_SEND_MSG_BACK,
-                    RequestCode.COMMIT_STEP,
-                    RequestCode.RELAY_GRPC -> false;
-            default -> true;
-        };
+        return sizeBytes > CHEAP_BYTES && !command.isResponse() && !RequestSpec.has(command.code(), Trait.MESSAGE_BODY);
     }
 }

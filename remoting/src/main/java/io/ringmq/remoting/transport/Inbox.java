@@ -307,7 +307,7 @@ final class Inbox implements PartialFramePool.Holder {
     }
 
     private String overloadRemark() {
-        return "[OVERLOAD]system busy: in-flight requests take all of their " + (requests.maxBytes() >> 20)
+        return "[OVERLOAD]system busy: in-flight requests take too much of their " + (requests.maxBytes() >> 20)
                 + " MiB (maxRequestBytesInFlight); send again";
     }
 

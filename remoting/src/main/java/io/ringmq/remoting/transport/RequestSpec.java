@@ -64,6 +64,8 @@ public record RequestSpec(
         NO_BODY,
         /** The body is a list, whose decoded items take several times its size until the response is sent. */
         LIST_BODY,
+        /** A large body consists of message bodies, which are copied or ignored instead of parsed. */
+        MESSAGE_BODY,
         /**
          * The response grows with the data on the server. Pulls and pops lack this trait, because their size is known
          * before they read.

@@ -50,11 +50,11 @@ final class RequestSpecs {
     }
 
     private void sends() {
-        ring(SEND_MESSAGE, EVENT_LOOP, SEND, 2_500, QUICK).traffic(BY_CONTENT);
-        ring(SEND_MESSAGE_V2, EVENT_LOOP, SEND, 2_500, QUICK).traffic(BY_CONTENT);
-        ring(SEND_BATCH_MESSAGE, EVENT_LOOP, SEND, 2_500, QUICK).traffic(BY_CONTENT);
-        ring(SEND_REPLY_MESSAGE, EVENT_LOOP).traffic(BY_CONTENT);
-        ring(SEND_REPLY_MESSAGE_V2, EVENT_LOOP).traffic(BY_CONTENT);
+        ring(SEND_MESSAGE, EVENT_LOOP, SEND, 2_500, QUICK, MESSAGE_BODY).traffic(BY_CONTENT);
+        ring(SEND_MESSAGE_V2, EVENT_LOOP, SEND, 2_500, QUICK, MESSAGE_BODY).traffic(BY_CONTENT);
+        ring(SEND_BATCH_MESSAGE, EVENT_LOOP, SEND, 2_500, QUICK, MESSAGE_BODY).traffic(BY_CONTENT);
+        ring(SEND_REPLY_MESSAGE, EVENT_LOOP, MESSAGE_BODY).traffic(BY_CONTENT);
+        ring(SEND_REPLY_MESSAGE_V2, EVENT_LOOP, MESSAGE_BODY).traffic(BY_CONTENT);
         ring(RECALL_MESSAGE, EVENT_LOOP, LEADER, 2_500, NO_BODY).traffic(topic(PUB));
         ring(OPEN_PRODUCER, EVENT_LOOP, FAIL_FAST, 2_500).traffic();
         ring(END_TRANSACTION, BOUNDED, LEADER, 2_500, NO_BODY, QUICK).traffic();
@@ -82,7 +82,7 @@ final class RequestSpecs {
         ring(QUERY_ASSIGNMENT, EVENT_LOOP, REBALANCE).traffic(BY_CONTENT);
         ring(SET_MESSAGE_REQUEST_MODE, EVENT_LOOP, FAIL_FAST, 2_500).change(BY_CONTENT);
         ring(GET_ALL_MESSAGE_REQUEST_MODE, SURVEY, NO_BODY, LARGE_RESPONSE).read(cluster(GET));
-        ring(CONSUMER_SEND_MSG_BACK, BOUNDED, LEADER, 3_000, NO_BODY, COPIES_MESSAGE)
+        ring(CONSUMER_SEND_MSG_BACK, BOUNDED, LEADER, 3_000, NO_BODY, COPIES_MESSAGE, MESSAGE_BODY)
                 .traffic(group("group", SUB));
         ring(RESEND_DEAD_LETTER, BOUNDED, LEADER, 3_000, COPIES_MESSAGE).change(group(UPDATE));
         ring(DISMISS_DEAD_LETTER, BOUNDED, LEADER, 3_000).change(group(UPDATE));
@@ -94,7 +94,7 @@ final class RequestSpecs {
         ring(HEART_BEAT, EVENT_LOOP, REBALANCE).traffic(BY_CONTENT);
         ring(UNREGISTER_CLIENT, EVENT_LOOP, NO_BODY).traffic(BY_CONTENT);
         ring(CHECK_CLIENT_CONFIG, EVENT_LOOP).traffic();
-        ring(RELAY_GRPC, EVENT_LOOP).level(ADMIN_KEY, TRAFFIC);
+        ring(RELAY_GRPC, EVENT_LOOP, MESSAGE_BODY).level(ADMIN_KEY, TRAFFIC);
         ring(GET_CONNECTED_CONSUMERS, BOUNDED).level(ADMIN_KEY, TRAFFIC);
         // Stock clients wait one second for a lock.
         ring(LOCK_BATCH_MQ, EVENT_LOOP, LEADER, 800, IDEMPOTENT, LIST_BODY, QUICK, REBALANCE)
@@ -148,7 +148,7 @@ final class RequestSpecs {
         ring(GET_TABLE_KEY, EVENT_LOOP, LEADER, 2_500, NO_BODY).traffic(messages(SUB, GET));
         ring(GET_TABLE_RANGE, EVENT_LOOP, LEADER, 2_500, NO_BODY).traffic(messages(SUB, GET));
         ring(GET_TABLE_CHANGES, EVENT_LOOP).longPoll("waitMs").traffic(messages(SUB, GET));
-        ring(COMMIT_STEP, EVENT_LOOP, LEADER, 2_500, QUICK).traffic(BY_CONTENT);
+        ring(COMMIT_STEP, EVENT_LOOP, LEADER, 2_500, QUICK, MESSAGE_BODY).traffic(BY_CONTENT);
         ring(DESCRIBE_TABLE, EVENT_LOOP, NO_BODY).read(topic(SUB, GET));
         // The handler omits what the caller may not see.
         ring(LIST_TABLES, EVENT_LOOP, NO_BODY).read();
