@@ -11,7 +11,6 @@ import io.ringmq.remoting.header.BrokerHeaders.SnapshotTakenHeader;
 import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
 import io.ringmq.remoting.header.BrokerHeaders.TransferLeaderHeader;
 import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.ClientOptions;
@@ -32,19 +31,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that queries and changes a cluster. It discovers the rings through a nameserver and signs its requests to
+ * A client that queries and changes a cluster. It discovers the rings through the nameservers and signs its requests to
  * their replicas. Every call blocks for a bounded time. Thread-safe.
  */
 public final class AdminClient implements AutoCloseable {
     private static final long STATUS_TIMEOUT_MS = 3_000;
-    /** The time that a survey waits for the remaining nameservers, which may list Apache RocketMQ brokers. */
-    private static final long OTHER_NAMESERVERS_TIMEOUT_MS = 1_000;
     /** This is longer than a node's own timeout for a leadership transfer. */
     private static final long TRANSFER_TIMEOUT_MS = 15_000;
     /** This is longer than a node's own timeout for a membership change that is forwarded once. */
@@ -171,27 +167,18 @@ public final class AdminClient implements AutoCloseable {
      * @throws ClusterAdminException if no nameserver responds, or none lists a ring
      */
     public List<RingStatus> queryRings() {
-        return statuses(brokers(requestListings()));
+        return survey().rings();
     }
 
     /**
-     * Returns the same rings as {@link #queryRings}, plus the Apache RocketMQ brokers of all nameservers that respond in
-     * time.
+     * Returns the rings and the Apache RocketMQ brokers of all nameservers that respond in time.
      *
      * @throws ClusterAdminException in the same cases as {@link #queryRings}
      */
     public Survey survey() {
-        Map<String, CompletableFuture<Listing>> listings = requestListings();
-        Map<String, BrokerData> brokers = brokers(listings);
-        List<CompletableFuture<Listing>> inTime = listings.values().stream()
-                .map(listing -> listing.exceptionally(failure -> Listing.EMPTY)
-                        .completeOnTimeout(Listing.EMPTY, OTHER_NAMESERVERS_TIMEOUT_MS, TimeUnit.MILLISECONDS))
-                .toList();
-        List<RingStatus> rings = statuses(brokers);
-        Map<String, BrokerData> apacheBrokers =
-                Listing.merge(inTime.stream().map(CompletableFuture::join).toList(), Listing::rocketMqBrokers);
-        apacheBrokers.keySet().removeAll(brokers.keySet());
-        return new Survey(rings, List.copyOf(apacheBrokers.values()));
+        Listing listing = queryNameservers().merged();
+        return new Survey(
+                statuses(listing.rings()), List.copyOf(listing.rocketMqBrokers().values()));
     }
 
     private List<RingStatus> statuses(Map<String, BrokerData> brokers) {
@@ -202,43 +189,14 @@ public final class AdminClient implements AutoCloseable {
         return rings;
     }
 
-    private Map<String, CompletableFuture<Listing>> requestListings() {
+    private NameserverQuery queryNameservers() {
         Map<String, CompletableFuture<Listing>> pending = new LinkedHashMap<>();
         nameservers.forEach(address -> pending.put(
                 address,
                 client.invoke(address, BrokerClassifier.clusterInfoRequest(), STATUS_TIMEOUT_MS)
                         .thenCompose(response -> kinds.classify(
                                 address, requireSuccess("nameserver " + address, response), ringFilter))));
-        return pending;
-    }
-
-    /** Returns the rings of the first nameserver that lists any. */
-    private static Map<String, BrokerData> brokers(Map<String, CompletableFuture<Listing>> pending) {
-        List<String> problems = new ArrayList<>();
-        for (Map.Entry<String, CompletableFuture<Listing>> query : pending.entrySet()) {
-            String peerName = "nameserver " + query.getKey();
-            try {
-                Listing listing = awaitResult(peerName, query.getValue());
-                if (!listing.rings().isEmpty()) {
-                    return listing.rings();
-                }
-                String others = listing.rocketMqBrokers().isEmpty()
-                        ? ""
-                        : ", only brokers of Apache RocketMQ: "
-                                + String.join(", ", listing.rocketMqBrokers().keySet());
-                problems.add(peerName + " knows no ring" + others
-                        + "; see whether the brokers are up and name it in namesrvAddr, and" + " what their logs say");
-            } catch (ClusterAdminException e) {
-                if (!e.isTemporary()) {
-                    throw e;
-                }
-                problems.add(e.getMessage()
-                        + (e.getCause() instanceof ConnectionClosedException
-                                ? "; is that a nameserver's port, and not one for HTTP or Raft? If it speaks TLS only, add --tls-trusted FILE, and --tls-certificate if it asks for one"
-                                : "; start it, or name another one with --namesrv HOST:PORT"));
-            }
-        }
-        throw ClusterAdminException.temporary(String.join(". ", problems), null);
+        return new NameserverQuery(pending);
     }
 
     /**
@@ -263,29 +221,11 @@ public final class AdminClient implements AutoCloseable {
                 .orElseGet(() -> findRingAtAnyNameserver(name, rings));
     }
 
-    /** Queries every nameserver, because the one that listed the other rings may have just started. */
+    /** Waits for every nameserver, because a survey omits the slow ones. */
     private RingStatus findRingAtAnyNameserver(String name, List<RingStatus> others) {
-        List<String> timeouts = new ArrayList<>();
-        for (Map.Entry<String, CompletableFuture<Listing>> query :
-                requestListings().entrySet()) {
-            try {
-                BrokerData ring = awaitResult("nameserver " + query.getKey(), query.getValue())
-                        .rings()
-                        .get(name);
-                if (ring != null) {
-                    return new RingStatus(name, awaitReplicas(requestStatuses(ring)));
-                }
-            } catch (ClusterAdminException e) {
-                if (Timeouts.isTimeout(e)) {
-                    timeouts.add(e.getMessage());
-                }
-            }
-        }
-        List<String> names = others.stream().map(RingStatus::name).toList();
-        throw timeouts.isEmpty()
-                ? new ClusterAdminException("there is no ring '" + name + "'; there are: " + names)
-                : ClusterAdminException.temporary(
-                        "ring '" + name + "' is not among " + names + ", but " + String.join(", and ", timeouts), null);
+        BrokerData ring = queryNameservers()
+                .findRing(name, others.stream().map(RingStatus::name).toList());
+        return new RingStatus(name, awaitReplicas(requestStatuses(ring)));
     }
 
     /**
@@ -381,11 +321,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws ClusterAdminException if the request failed
      */
     public Command sendToLeader(String ring, Command request) {
-        BrokerData broker = brokers(requestListings()).get(ring);
-        String address = broker == null ? null : broker.brokerAddrs().get(0L);
-        if (address == null) {
-            throw ClusterAdminException.temporary("ring " + ring + " has no leader", null);
-        }
+        String address = queryNameservers().leaderAddress(ring);
         return await(
                 "ring " + ring + " at " + address, client.invoke(address, sign(address, request), TRANSFER_TIMEOUT_MS));
     }
@@ -463,7 +399,7 @@ public final class AdminClient implements AutoCloseable {
         return response;
     }
 
-    private static <T> T awaitResult(String peerName, CompletableFuture<T> response) {
+    static <T> T awaitResult(String peerName, CompletableFuture<T> response) {
         try {
             return response.get();
         } catch (ExecutionException e) {

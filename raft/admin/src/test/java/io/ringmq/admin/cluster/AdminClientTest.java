@@ -50,10 +50,45 @@ class AdminClientTest {
     }
 
     @Test
+    void aNameserverThatHasJustStartedHidesNoReplicaAndNoRing() {
+        listed.put("ring-0", new BrokerData("c", "ring-0", Map.of(1L, "down:1"), null, false));
+        Map<String, BrokerData> complete = Map.of(
+                "ring-0", new BrokerData("c", "ring-0", Map.of(0L, "down:2", 1L, "down:1"), null, false),
+                "ring-1", new BrokerData("c", "ring-1", Map.of(0L, "down:3"), null, false));
+        CompletableFuture<Command> never = new CompletableFuture<>();
+
+        AdminClient three = withTwoMoreNameservers(complete, never);
+        List<String> replicas = three.rings().stream()
+                .flatMap(ring -> ring.replicas().stream())
+                .map(ReplicaReport::address)
+                .toList();
+
+        assertEquals(List.of("down:1", "down:2", "down:3"), replicas);
+        String failure = String.valueOf(assertThrows(
+                        ClusterAdminException.class,
+                        () -> three.sendToLeader("ring-0", Command.request(RequestCode.GET_REPLICA_STATUS, Map.of())))
+                .getMessage());
+        assertTrue(failure.startsWith("ring ring-0 at down:2"), failure);
+    }
+
+    @Test
     void ringIsMissingOnlyIfAllNameserversAgree() {
         Map<String, BrokerData> further =
                 Map.of("ring-1", new BrokerData("c", "ring-1", Map.of(0L, "down:1"), null, false));
-        AdminClient three = new AdminClient(
+        AdminClient three = withTwoMoreNameservers(
+                further, CompletableFuture.failedFuture(new CommandTimeoutException("timed out")));
+        assertEquals("ring-1", three.ring("ring-1").name());
+        assertEquals(
+                "ring 'x' is not among [ring-0, ring-1], but nameserver slow:1 did not answer: timed out",
+                assertThrows(ClusterAdminException.class, () -> three.ring("x")).getMessage());
+        assertEquals(
+                "there is no ring 'x'; there are: [ring-0]",
+                assertThrows(ClusterAdminException.class, () -> admin.ring("x")).getMessage());
+    }
+
+    private AdminClient withTwoMoreNameservers(
+            Map<String, BrokerData> ringsOfSecond, CompletableFuture<Command> responseOfThird) {
+        return new AdminClient(
                 List.of("ns:1", "ns:2", "slow:1"),
                 "c",
                 AdminKey.of("k".repeat(32)),
@@ -62,21 +97,14 @@ class AdminClientTest {
                 (address, request, timeoutMs) -> switch (address) {
                     case "ns:2" ->
                         CompletableFuture.completedFuture(request.reply(ResponseCode.SUCCESS, null)
-                                .withBody(new ClusterInfo(further, Map.of()).encode()));
-                    case "slow:1" -> CompletableFuture.failedFuture(new CommandTimeoutException("timed out"));
+                                .withBody(new ClusterInfo(ringsOfSecond, Map.of()).encode()));
+                    case "slow:1" -> responseOfThird;
                     default -> respond(address, request, timeoutMs);
                 });
-        assertEquals("ring-1", three.ring("ring-1").name());
-        assertEquals(
-                "ring 'x' is not among [ring-0], but nameserver slow:1 did not answer: timed out",
-                assertThrows(ClusterAdminException.class, () -> three.ring("x")).getMessage());
-        assertEquals(
-                "there is no ring 'x'; there are: [ring-0]",
-                assertThrows(ClusterAdminException.class, () -> admin.ring("x")).getMessage());
     }
 
     private CompletableFuture<Command> respond(String address, Command request, long unusedTimeoutMs) {
-        if (address.equals("down:1")) {
+        if (address.startsWith("down:")) {
             return CompletableFuture.failedFuture(new IOException("refused"));
         }
         return CompletableFuture.completedFuture(
