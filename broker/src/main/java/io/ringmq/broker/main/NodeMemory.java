@@ -5,6 +5,7 @@ import io.ringmq.remoting.transport.MemoryPlan;
 import io.ringmq.remoting.transport.ProcessLimits;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ final class NodeMemory {
                 plan.heapBytes() >> 20,
                 plan.plannedDirectBytes(directBytes) >> 20,
                 directBytes >> 20);
-        shortage(plan, directBytes).ifPresent(advice -> {
+        shortage(plan, directBytes, MemoryPlan::xmxBytes).ifPresent(advice -> {
             // A small heap with the default settings is a normal way to run a node under light load.
             boolean isSet = hasGivenLimits(plan) || plan.heapBytes() >= MemoryPlan.smallestHeapBytes(plan.rings());
             LOG.atLevel(isSet ? Level.WARN : Level.INFO)
@@ -46,13 +47,19 @@ final class NodeMemory {
         });
     }
 
-    /** Returns what to change if the plan does not fit. */
-    static Optional<String> shortage(MemoryPlan plan, long directBytes) {
+    /**
+     * Returns what to change if the plan does not fit.
+     *
+     * @param xmxBytes the value of -Xmx, which exceeds the plan's heap if the collector keeps a survivor space empty
+     */
+    static Optional<String> shortage(MemoryPlan plan, long directBytes, LongSupplier xmxBytes) {
         if (plan.fitsHeap()) {
             return plan.fitsDirect(directBytes) ? Optional.empty() : Optional.of("raise -XX:MaxDirectMemorySize");
         }
+        double overhead = (double) xmxBytes.getAsLong() / plan.heapBytes();
+        long xmxMib = (long) Math.ceil(overhead * (plan.sufficientHeapBytes() >> 20));
         return Optional.of((hasGivenLimits(plan) ? "lower maxRequestBytesInFlight or maxPendingBytes, or " : "")
-                + "give it a heap of at least " + (plan.sufficientHeapBytes() >> 20) + " MiB (-Xmx)");
+                + "give it a heap of at least " + xmxMib + " MiB (-Xmx)");
     }
 
     private static boolean hasGivenLimits(MemoryPlan plan) {

@@ -66,18 +66,30 @@ class MemoryPlanTest {
         assertTrue(withBackup(plan(256 * MIB, 1, false, false), 256 * MIB).fitsHeap());
         assertEquals(
                 Optional.of("give it a heap of at least 512 MiB (-Xmx)"),
-                NodeMemory.shortage(withBackup(SMALLEST, 256 * MIB), GIB));
+                shortage(withBackup(SMALLEST, 256 * MIB), GIB));
     }
 
     @Test
     void theAdvisedHeapEndsTheWarning() {
         for (MemoryPlan plan : defaultPlans()) {
-            NodeMemory.shortage(withBackup(plan, plan.heapBytes() / 2), 64 * GIB)
-                    .ifPresent(advice -> {
-                        long advisedBytes = Long.parseLong(advice.replaceAll("\\D", "")) * MIB;
-                        assertTrue(withBackup(plan, advisedBytes).fitsHeap(), () -> plan + ": " + advice);
-                    });
+            shortage(withBackup(plan, plan.heapBytes() / 2), 64 * GIB).ifPresent(advice -> {
+                long advisedBytes = Long.parseLong(advice.replaceAll("\\D", "")) * MIB;
+                assertTrue(withBackup(plan, advisedBytes).fitsHeap(), () -> plan + ": " + advice);
+            });
         }
+    }
+
+    @Test
+    void theAdviceIncludesTheSurvivorSpaceOfTheSerialCollector() {
+        MemoryPlan serial = plan(256 * MIB * 29 / 30, 1, true, true);
+
+        assertEquals(
+                Optional.of("give it a heap of at least 265 MiB (-Xmx)"),
+                NodeMemory.shortage(serial, GIB, () -> 256 * MIB));
+    }
+
+    private static Optional<String> shortage(MemoryPlan plan, long directBytes) {
+        return NodeMemory.shortage(plan, directBytes, plan::heapBytes);
     }
 
     private static MemoryPlan withBackup(MemoryPlan plan, long heapBytes) {
@@ -158,9 +170,9 @@ class MemoryPlanTest {
         assertEquals(
                 List.of(200 * MIB, 200 * MIB, 100 * MIB),
                 List.of(plan.requestBytes(), plan.grpcRequestBytes(), plan.pendingBytes()));
-        assertTrue(NodeMemory.shortage(plan, GIB).orElseThrow().startsWith("lower maxRequestBytesInFlight"));
-        assertEquals(Optional.of("raise -XX:MaxDirectMemorySize"), NodeMemory.shortage(SMALLEST, 64 * MIB));
-        assertEquals(Optional.empty(), NodeMemory.shortage(SMALLEST, 256 * MIB));
+        assertTrue(shortage(plan, GIB).orElseThrow().startsWith("lower maxRequestBytesInFlight"));
+        assertEquals(Optional.of("raise -XX:MaxDirectMemorySize"), shortage(SMALLEST, 64 * MIB));
+        assertEquals(Optional.empty(), shortage(SMALLEST, 256 * MIB));
     }
 
     @Test

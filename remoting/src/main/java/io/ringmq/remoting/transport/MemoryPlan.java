@@ -1,6 +1,8 @@
 package io.ringmq.remoting.transport;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.netty.util.internal.PlatformDependent;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -163,6 +165,19 @@ public record MemoryPlan(
     /** Returns the limit of this process's direct memory. */
     public static long maxDirectBytes() {
         return PlatformDependent.maxDirectMemory();
+    }
+
+    /** Returns this process's -Xmx, or the usable heap on a JVM that does not report it. */
+    public static long xmxBytes() {
+        long usableBytes = Runtime.getRuntime().maxMemory();
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return jvm == null
+                    ? usableBytes
+                    : Long.parseLong(jvm.getVMOption("MaxHeapSize").getValue());
+        } catch (IllegalArgumentException e) {
+            return usableBytes;
+        }
     }
 
     /** Returns the smallest heap into which the default shares of a node with this many rings fit. */
