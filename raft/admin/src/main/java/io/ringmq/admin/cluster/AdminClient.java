@@ -25,14 +25,18 @@ import io.ringmq.server.admin.ReplicaDigestBody;
 import io.ringmq.server.admin.ReplicaStatusBody;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,16 +180,54 @@ public final class AdminClient implements AutoCloseable {
      * @throws ClusterAdminException in the same cases as {@link #queryRings}
      */
     public Survey survey() {
-        Listing listing = queryNameservers().merged();
-        return new Survey(
-                statuses(listing.rings()), List.copyOf(listing.rocketMqBrokers().values()));
+        NameserverQuery query = queryNameservers();
+        Map<String, BrokerData> first = query.firstRings();
+        CompletableFuture<List<Listing>> inTime = query.listingsInTime();
+        Map<String, RingStatus> rings = statuses(addresses(first.values().stream()));
+        List<Listing> listings = awaitResult("the nameservers", inTime);
+        Map<String, BrokerData> apacheBrokers = Listing.merge(listings, Listing::rocketMqBrokers);
+        apacheBrokers.keySet().removeAll(first.keySet());
+        addUnlistedReplicas(
+                rings,
+                listings.stream()
+                        .flatMap(listing -> listing.rings().values().stream())
+                        .filter(ring -> !apacheBrokers.containsKey(ring.brokerName())));
+        return new Survey(List.copyOf(rings.values()), List.copyOf(apacheBrokers.values()));
     }
 
-    private List<RingStatus> statuses(Map<String, BrokerData> brokers) {
+    /** Adds what the first nameserver lacks. Entries of the others may be stale, so only replicas that respond count. */
+    private void addUnlistedReplicas(Map<String, RingStatus> rings, Stream<BrokerData> entries) {
+        Map<String, Set<String>> unlisted = addresses(entries);
+        unlisted.forEach((name, addresses) -> {
+            RingStatus known = rings.get(name);
+            if (known != null) {
+                addresses.removeIf(address -> known.isHealthy()
+                        || known.replicas().stream()
+                                .anyMatch(replica -> replica.address().equals(address)));
+            }
+        });
+        statuses(unlisted).forEach((name, found) -> {
+            RingStatus ring =
+                    rings.getOrDefault(name, new RingStatus(name, List.of())).withResponding(found.replicas());
+            if (!ring.replicas().isEmpty()) {
+                rings.put(name, ring);
+            }
+        });
+    }
+
+    private static Map<String, Set<String>> addresses(Stream<BrokerData> rings) {
+        Map<String, Set<String>> addresses = new TreeMap<>();
+        rings.forEach(ring -> addresses
+                .computeIfAbsent(ring.brokerName(), name -> new TreeSet<>())
+                .addAll(ring.brokerAddrs().values()));
+        return addresses;
+    }
+
+    private Map<String, RingStatus> statuses(Map<String, Set<String>> addressesByRing) {
         Map<String, Map<String, CompletableFuture<Command>>> pending = new TreeMap<>();
-        brokers.forEach((ring, data) -> pending.put(ring, requestStatuses(data)));
-        List<RingStatus> rings = new ArrayList<>();
-        pending.forEach((ring, replicas) -> rings.add(new RingStatus(ring, awaitReplicas(replicas))));
+        addressesByRing.forEach((ring, addresses) -> pending.put(ring, requestStatuses(addresses)));
+        Map<String, RingStatus> rings = new TreeMap<>();
+        pending.forEach((ring, replicas) -> rings.put(ring, new RingStatus(ring, awaitReplicas(replicas))));
         return rings;
     }
 
@@ -221,11 +263,12 @@ public final class AdminClient implements AutoCloseable {
                 .orElseGet(() -> findRingAtAnyNameserver(name, rings));
     }
 
-    /** Waits for every nameserver, because a survey omits the slow ones. */
+    /** Waits for every nameserver, because a survey omits the slow ones, and rings of later ones that are down. */
     private RingStatus findRingAtAnyNameserver(String name, List<RingStatus> others) {
         BrokerData ring = queryNameservers()
                 .findRing(name, others.stream().map(RingStatus::name).toList());
-        return new RingStatus(name, awaitReplicas(requestStatuses(ring)));
+        return new RingStatus(
+                name, awaitReplicas(requestStatuses(ring.brokerAddrs().values())));
     }
 
     /**
@@ -356,9 +399,9 @@ public final class AdminClient implements AutoCloseable {
         await(address, client.invoke(address, request, STATUS_TIMEOUT_MS));
     }
 
-    private Map<String, CompletableFuture<Command>> requestStatuses(BrokerData broker) {
+    private Map<String, CompletableFuture<Command>> requestStatuses(Collection<String> addresses) {
         Map<String, CompletableFuture<Command>> pending = new LinkedHashMap<>();
-        broker.brokerAddrs().values().stream().distinct().forEach(address -> {
+        addresses.stream().distinct().forEach(address -> {
             Command request = sign(address, Command.request(RequestCode.GET_REPLICA_STATUS, Map.of()));
             pending.put(address, client.invoke(address, request, STATUS_TIMEOUT_MS));
         });

@@ -22,23 +22,20 @@ record NameserverQuery(Map<String, CompletableFuture<Listing>> pending) {
     /** The time to wait for the remaining nameservers once one has listed a ring. */
     private static final long OTHER_NAMESERVERS_TIMEOUT_MS = 1_000;
 
-    /** Returns the brokers of all nameservers that respond in time. At least one of them must be a ring. */
-    Listing merged() {
-        awaitAnyRing();
+    /** Returns the listings that arrive within a short time from now. This method does not block. */
+    CompletableFuture<List<Listing>> listingsInTime() {
         List<CompletableFuture<Listing>> inTime = pending.values().stream()
                 .map(listing -> orEmpty(listing)
                         .completeOnTimeout(Listing.EMPTY, OTHER_NAMESERVERS_TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .toList();
-        List<Listing> received = inTime.stream().map(CompletableFuture::join).toList();
-        Map<String, BrokerData> rings = Listing.merge(received, Listing::rings);
-        Map<String, BrokerData> apacheBrokers = Listing.merge(received, Listing::rocketMqBrokers);
-        apacheBrokers.keySet().removeAll(rings.keySet());
-        return new Listing(rings, apacheBrokers);
+        return CompletableFuture.allOf(inTime.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> inTime.stream().map(CompletableFuture::join).toList());
     }
 
     /** Returns the address of a ring's leader from the first nameserver that lists one. */
     String leaderAddress(String ring) {
-        awaitAnyRing();
+        // This call reports the cause if no nameserver is usable.
+        var unused = firstRings();
         for (CompletableFuture<Listing> listing : pending.values()) {
             BrokerData broker =
                     awaitResult("a nameserver", orEmpty(listing)).rings().get(ring);
@@ -77,15 +74,15 @@ record NameserverQuery(Map<String, CompletableFuture<Listing>> pending) {
                         "ring '" + name + "' is not among " + names + ", but " + String.join(", and ", timeouts), null);
     }
 
-    /** Waits for the nameservers in their order, until one lists a ring. */
-    private void awaitAnyRing() {
+    /** Returns the rings of the first nameserver that lists any. */
+    Map<String, BrokerData> firstRings() {
         List<String> problems = new ArrayList<>();
         for (Map.Entry<String, CompletableFuture<Listing>> query : pending.entrySet()) {
             String peerName = "nameserver " + query.getKey();
             try {
                 Listing listing = awaitResult(peerName, query.getValue());
                 if (!listing.rings().isEmpty()) {
-                    return;
+                    return listing.rings();
                 }
                 String others = listing.rocketMqBrokers().isEmpty()
                         ? ""

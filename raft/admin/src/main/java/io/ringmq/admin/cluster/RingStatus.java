@@ -2,7 +2,9 @@ package io.ringmq.admin.cluster;
 
 import io.ringmq.server.admin.ReplicaRelease;
 import io.ringmq.server.admin.ReplicaStatusBody;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +22,23 @@ public record RingStatus(String name, List<ReplicaReport> replicas) {
         replicas = replicas.stream()
                 .sorted(Comparator.comparing(ReplicaReport::address))
                 .toList();
+    }
+
+    /** Returns this status plus the reports that come from further replicas of this ring. */
+    RingStatus withResponding(List<ReplicaReport> reports) {
+        List<ReplicaReport> all = new ArrayList<>(replicas);
+        // A replica can have an internal and an external client address, but it has only one Raft address.
+        Set<String> seen =
+                new HashSet<>(statuses().map(status -> status.raft().self()).toList());
+        for (ReplicaReport report : reports) {
+            ReplicaStatusBody status = report.status();
+            if (status != null
+                    && status.ring().equals(name)
+                    && seen.add(status.raft().self())) {
+                all.add(report);
+            }
+        }
+        return new RingStatus(name, all);
     }
 
     /** Returns the leader with the highest term. A deposed leader that has not stepped down yet has a lower term. */

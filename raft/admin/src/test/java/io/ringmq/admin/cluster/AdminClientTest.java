@@ -13,6 +13,7 @@ import io.ringmq.remoting.protocol.CommandTimeoutException;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.admin.AdminKey;
+import io.ringmq.server.admin.ReplicaStatusBody;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -51,24 +52,65 @@ class AdminClientTest {
 
     @Test
     void aNameserverThatHasJustStartedHidesNoReplicaAndNoRing() {
-        listed.put("ring-0", new BrokerData("c", "ring-0", Map.of(1L, "down:1"), null, false));
+        listed.put("ring-0", ring("ring-0", Map.of(1L, "ring-0:2")));
         Map<String, BrokerData> complete = Map.of(
-                "ring-0", new BrokerData("c", "ring-0", Map.of(0L, "down:2", 1L, "down:1"), null, false),
-                "ring-1", new BrokerData("c", "ring-1", Map.of(0L, "down:3"), null, false));
-        CompletableFuture<Command> never = new CompletableFuture<>();
+                "ring-0", ring("ring-0", Map.of(0L, "ring-0:1", 1L, "ring-0:2")),
+                "ring-1", ring("ring-1", Map.of(0L, "ring-1:1")));
+        AdminClient three = withTwoMoreNameservers(complete, new CompletableFuture<>());
 
-        AdminClient three = withTwoMoreNameservers(complete, never);
-        List<String> replicas = three.rings().stream()
+        Command response = three.sendToLeader("ring-0", Command.request(RequestCode.GET_REPLICA_STATUS, Map.of()));
+
+        assertEquals("leader", ReplicaStatusBody.decode(response.body()).raft().role());
+        assertEquals(List.of("ring-0:1", "ring-0:2", "ring-1:1"), replicaAddresses(three));
+    }
+
+    @Test
+    void staleEntriesOfALaterNameserverAreIgnored() {
+        listed.put("ring-0", ring("ring-0", Map.of(1L, "ring-0:2")));
+        Map<String, BrokerData> stale = Map.of(
+                "ring-0", ring("ring-0", Map.of(0L, "down:1", 1L, "ring-0.external:2", 2L, "ring-9:3")),
+                "retired", ring("retired", Map.of(0L, "down:2")),
+                "broker-a", ring("broker-a", Map.of(0L, "down:3")));
+        AdminClient three = withTwoMoreNameservers(stale, CompletableFuture.failedFuture(new IOException("refused")));
+
+        assertEquals(List.of("ring-0:2"), replicaAddresses(three));
+        assertEquals(1, three.rings().size());
+        assertEquals(List.of(listed.get("broker-a")), three.survey().apacheBrokers());
+    }
+
+    private static BrokerData ring(String name, Map<Long, String> addresses) {
+        return new BrokerData("c", name, addresses, null, false);
+    }
+
+    private static List<String> replicaAddresses(AdminClient client) {
+        return client.rings().stream()
                 .flatMap(ring -> ring.replicas().stream())
                 .map(ReplicaReport::address)
                 .toList();
+    }
 
-        assertEquals(List.of("down:1", "down:2", "down:3"), replicas);
-        String failure = String.valueOf(assertThrows(
-                        ClusterAdminException.class,
-                        () -> three.sendToLeader("ring-0", Command.request(RequestCode.GET_REPLICA_STATUS, Map.of())))
-                .getMessage());
-        assertTrue(failure.startsWith("ring ring-0 at down:2"), failure);
+    /** Returns the status of the replica at {@code RING:NODE}. Nodes 1 and 2 are the voters, and node 1 leads. */
+    private static ReplicaStatusBody status(String address) {
+        String node = address.substring(address.indexOf(':') + 1);
+        return new ReplicaStatusBody(
+                address.replaceAll("[.:].*", ""),
+                "n" + node,
+                new ReplicaStatusBody.RaftView(
+                        "h:" + node,
+                        node.equals("1") ? "leader" : "follower",
+                        1,
+                        "h:1",
+                        List.of("h:1", "h:2"),
+                        List.of(),
+                        List.of()),
+                new ReplicaStatusBody.LogView(1, 1, 1, 1, 0, 1),
+                null,
+                new ReplicaStatusBody.NodeView(0, false, 0, null, null, null, null, null),
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
     @Test
@@ -79,7 +121,7 @@ class AdminClientTest {
                 further, CompletableFuture.failedFuture(new CommandTimeoutException("timed out")));
         assertEquals("ring-1", three.ring("ring-1").name());
         assertEquals(
-                "ring 'x' is not among [ring-0, ring-1], but nameserver slow:1 did not answer: timed out",
+                "ring 'x' is not among [ring-0], but nameserver slow:1 did not answer: timed out",
                 assertThrows(ClusterAdminException.class, () -> three.ring("x")).getMessage());
         assertEquals(
                 "there is no ring 'x'; there are: [ring-0]",
@@ -104,6 +146,10 @@ class AdminClientTest {
     }
 
     private CompletableFuture<Command> respond(String address, Command request, long unusedTimeoutMs) {
+        if (address.startsWith("ring-")) {
+            return CompletableFuture.completedFuture(request.reply(ResponseCode.SUCCESS, null)
+                    .withBody(status(address).encode()));
+        }
         if (address.startsWith("down:")) {
             return CompletableFuture.failedFuture(new IOException("refused"));
         }
