@@ -26,6 +26,7 @@ import { useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hook
 import { SESSION_ENDED, send } from "./api/client";
 import { EVERY_MS, PausedContext, SessionContext, useAction, useApi, useSession } from "./api/hooks";
 import type { Session } from "./api/types";
+import { DialogProvider } from "./components/dialog";
 import { Badge, Heading, Loaded, Notice, Problem } from "./components/layout";
 import { type Phrase, t } from "./i18n/text";
 import { DeadLettersOfGroup, DeadLettersPage } from "./pages/dead-letters";
@@ -224,8 +225,10 @@ function Content({ section, path }: { section?: Section; path: string[] }) {
         <Problem error={error} />
       </>
     );
-  if (section && !name) return <section.Index />;
-  if (section?.Details && name && rest.length === 0) return <section.Details name={name} />;
+  const content = name
+    ? section?.Details && rest.length === 0 && <section.Details name={name} />
+    : section && <section.Index />;
+  if (content) return <DialogProvider>{content}</DialogProvider>;
   return (
     <>
       <Heading title={t("Page not found")} />

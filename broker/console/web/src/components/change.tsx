@@ -1,5 +1,5 @@
 import type { ComponentChildren as Children } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Change } from "../api/action-types";
 import { ApiError, send } from "../api/client";
 import { CHANGED, EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
@@ -22,19 +22,16 @@ interface ActionProps {
 
 /** A button that opens a dialog. Only users who may make changes see it. */
 export function Action({ label, title, danger, disabled, children }: ActionProps) {
-  const [dialog, open] = useDialog();
+  const open = useDialog();
   return useSession().mayChange ? (
-    <>
-      <button
-        type="button"
-        class={danger ? "danger" : undefined}
-        disabled={disabled}
-        onClick={() => open(title, children)}
-      >
-        {t(label)}
-      </button>
-      {dialog}
-    </>
+    <button
+      type="button"
+      class={danger ? "danger" : undefined}
+      disabled={disabled}
+      onClick={() => open(title, children)}
+    >
+      {t(label)}
+    </button>
   ) : null;
 }
 
@@ -134,16 +131,18 @@ export function ChangeForm({
   const { run, running, result, error } = useAction<Change & { next?: string }>();
   const next = result?.done ? result.next : undefined;
   const [page] = useState(currentRoute().path.join("/"));
-  useEffect(
+  // A plain effect waits for the next paint, and never runs if the dialog is closed before then.
+  useLayoutEffect(
     () => () => {
       if (next && currentRoute().path.join("/") === page) location.hash = next;
     },
     [next, page],
   );
-  async function change(values: Values) {
+  async function change(form: HTMLFormElement) {
+    const values = valuesOf(form);
     const { data } = await send<Change>("POST", `actions/${action}`, request(values));
-    // If the page's subject was deleted, there is nothing to show behind the dialog.
-    if (!leadsTo) dispatchEvent(new Event(CHANGED));
+    // If the page's subject was deleted, there is nothing to show behind an open dialog.
+    if (!leadsTo || !form.isConnected) dispatchEvent(new Event(CHANGED));
     return { ...data, next: leadsTo?.(values) };
   }
   const warned = !result?.done && warning?.(typed);
@@ -153,10 +152,10 @@ export function ChangeForm({
       onInput={({ currentTarget }) => setTyped(valuesOf(currentTarget))}
       onSubmit={(event) => {
         event.preventDefault();
-        const values = valuesOf(event.currentTarget);
+        const form = event.currentTarget;
         // The fields are about to be disabled; the focus stays in the dialog.
-        event.currentTarget.querySelector<HTMLElement>(".end button")?.focus();
-        run(() => change(values));
+        form.querySelector<HTMLElement>(".end button")?.focus();
+        run(() => change(form));
       }}
     >
       <fieldset class="stack" disabled={result?.done}>

@@ -1,5 +1,5 @@
-import type { ComponentChildren as Children } from "preact";
-import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type ComponentChildren as Children, createContext, type VNode } from "preact";
+import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { send } from "../api/client";
 import { useAction, useResource } from "../api/hooks";
 import type { ApiResponse } from "../api/types";
@@ -20,20 +20,31 @@ export function Dialog({ title, onClose, children }: { title: string; onClose: (
   );
 }
 
-export type OpenDialog = (title: string, content: Children) => void;
+type OpenDialog = (title: string, content: Children) => void;
 
-/** A dialog that keeps the content it was opened with, while the page behind it changes. */
-export function useDialog(): [Children, OpenDialog] {
-  const [dialog, setDialog] = useState<Children>(null);
-  return [
-    dialog,
-    (title, content) =>
-      setDialog(
-        <Dialog title={title} onClose={() => setDialog(null)}>
-          {content}
-        </Dialog>,
-      ),
-  ];
+const DialogContext = createContext<OpenDialog | null>(null);
+
+/** Returns the function that opens the page's dialog. */
+export const useDialog = () => useContext(DialogContext) as OpenDialog;
+
+/** Owns a page's dialog, which keeps the content it was opened with even if a reload removes its button. */
+export function DialogProvider({ children }: { children: Children }) {
+  const [dialog, setDialog] = useState<VNode | null>(null);
+  const open = useCallback<OpenDialog>((title, content) => {
+    // The browser queues the close event, so the next dialog may be open when the event arrives.
+    const key = Symbol();
+    setDialog(
+      <Dialog key={key} title={title} onClose={() => setDialog((shown) => (shown?.key === key ? null : shown))}>
+        {content}
+      </Dialog>,
+    );
+  }, []);
+  return (
+    <DialogContext.Provider value={open}>
+      {children}
+      {dialog}
+    </DialogContext.Provider>
+  );
 }
 
 export function Buttons({ close = "Close", children }: { close?: Phrase; children?: Children }) {

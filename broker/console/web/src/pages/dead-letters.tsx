@@ -96,7 +96,7 @@ export const LetterState = ({ handled }: Pick<Message, "handled">) => (
 /** The list of dead letters. Those that are handled here keep their rows until the list is reloaded. */
 function Letters({ group, listed }: { group: string; listed: Message[] }) {
   const { mayChange } = useSession();
-  const [dialog, open] = useDialog();
+  const open = useDialog();
   const [ticked, setTicked] = useState<string[]>([]);
   const [handled, setHandled] = useState<string[]>([]);
   const letters = listed.map((letter) =>
@@ -153,7 +153,6 @@ function Letters({ group, listed }: { group: string; listed: Message[] }) {
           ...(mayChange ? [figure("Select", checkbox)] : []),
         ]}
       />
-      {dialog}
     </>
   );
 }

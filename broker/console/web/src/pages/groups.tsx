@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { EVERY_MS, useApi, useSession } from "../api/hooks";
 import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Reset, Subscription, Threads } from "../api/types";
 import { Input, Select } from "../components/controls";
-import { Buttons, Confirm, type OpenDialog, useDialog } from "../components/dialog";
+import { Buttons, Confirm, useDialog } from "../components/dialog";
 import { LiveHistory } from "../components/history";
 import { Badge, Card, Empty, Facts, Heading, Loaded } from "../components/layout";
 import { Listing } from "../components/listing";
@@ -51,7 +51,7 @@ export function GroupsPage() {
 export function GroupPage({ name }: { name: string }) {
   const details = useApi<GroupDetails>("group", { name, ...paging("queues") }, EVERY_MS.statistics);
   const { mayChange } = useSession();
-  const [dialog, open] = useDialog();
+  const open = useDialog();
   const topics = [...new Set(details.response?.data.queues.items.map((queue) => queue.topic))];
   return (
     <>
@@ -88,12 +88,11 @@ export function GroupPage({ name }: { name: string }) {
             />
             <LiveHistory key={group.name} at={at} row={group} rate="outPerSecond" />
             <Queues queues={queues} />
-            <ClientsCard group={name} open={open} />
+            <ClientsCard group={name} />
             <GroupSettings name={name} />
           </>
         )}
       </Loaded>
-      {dialog}
     </>
   );
 }
@@ -130,7 +129,8 @@ function Queues({ queues }: Pick<GroupDetails, "queues">) {
   );
 }
 
-function ClientsCard({ group, open }: { group: string; open: OpenDialog }) {
+function ClientsCard({ group }: { group: string }) {
+  const open = useDialog();
   const connected = useApi<Clients>("group/clients", { name: group, ...paging("clients") }, EVERY_MS.lists);
   const model = connected.response?.data.model;
   return (

@@ -4,7 +4,7 @@ import { EVERY_MS, useApi, useSession } from "../api/hooks";
 import type { Page } from "../api/types";
 import { ChangeForm, Create } from "../components/change";
 import { Input, Search, Select, useSettled } from "../components/controls";
-import { type OpenDialog, useDialog } from "../components/dialog";
+import { useDialog } from "../components/dialog";
 import { Card, Heading, Loaded, Notice } from "../components/layout";
 import { column, figure, PagedTable, paging } from "../components/table";
 import { bytes, count } from "../format";
@@ -26,7 +26,6 @@ const usage = ({ used, limit }: QuotaUsage, format: typeof count) =>
 export function QuotasPage() {
   const search = useSettled((currentRoute().query.search ?? "").trim());
   const quotas = useApi<Page<RingQuota>>("quotas", { search, ...paging() }, EVERY_MS.lists);
-  const [dialog, open] = useDialog();
   const { mayChange } = useSession();
   return (
     <>
@@ -55,19 +54,18 @@ export function QuotasPage() {
                 ),
                 figure("Delayed requests", ({ quota }) => count(quota.delayed)),
                 figure("Refused requests", ({ quota }) => count(quota.refused)),
-                ...(mayChange ? [figure<RingQuota>("Change", (row) => <QuotaActions row={row} open={open} />)] : []),
+                ...(mayChange ? [figure<RingQuota>("Change", (row) => <QuotaActions row={row} />)] : []),
               ]}
             />
           )}
         </Loaded>
-        {dialog}
       </Card>
     </>
   );
 }
 
-/** The table owns the dialogs, because a row may disappear while its dialog is open. */
-function QuotaActions({ row, open }: { row: RingQuota; open: OpenDialog }) {
+function QuotaActions({ row }: { row: RingQuota }) {
+  const open = useDialog();
   const { kind, name } = row.quota;
   const removal = (
     <ChangeForm

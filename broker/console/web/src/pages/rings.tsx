@@ -1,6 +1,6 @@
 import { EVERY_MS, useApi, useSession } from "../api/hooks";
 import type { Health, Loss, Node, Replica, Ring, Rings } from "../api/types";
-import { Buttons, type OpenDialog, useDialog } from "../components/dialog";
+import { Buttons, useDialog } from "../components/dialog";
 import { Findings, TONES } from "../components/findings";
 import { Badge, Card, Facts, Heading, Loaded, Notice, type Tone } from "../components/layout";
 import { column, figure, Table } from "../components/table";
@@ -30,7 +30,7 @@ const ROLE_TONES: Record<string, Tone> = { leader: "info", follower: "neutral", 
 export function RingsPage({ name }: { name?: string }) {
   const rings = useApi<Rings>("rings", {}, EVERY_MS.rings);
   const { mayOperate } = useSession();
-  const [dialog, open] = useDialog();
+  const open = useDialog();
   const nodes = rings.response?.data.nodes.map((node) => node.id);
   return (
     <>
@@ -54,16 +54,15 @@ export function RingsPage({ name }: { name?: string }) {
             );
           return (
             <>
-              <Zones {...data} open={open} />
+              <Zones {...data} />
               {shown.map((ring) => (
-                <RingCard key={ring.name} ring={ring} now={now} open={open} />
+                <RingCard key={ring.name} ring={ring} now={now} />
               ))}
               {!name && data.foreignBrokers.length > 0 && <ForeignBrokers {...data} />}
             </>
           );
         }}
       </Loaded>
-      {dialog}
     </>
   );
 }
@@ -87,7 +86,7 @@ function ForeignBrokers({ foreignBrokers }: Rings) {
   );
 }
 
-function Zones({ zones, nodes, open }: Rings & { open: OpenDialog }) {
+function Zones({ zones, nodes }: Rings) {
   return (
     <Card title={t("Nodes by zone")}>
       <div class="zones">
@@ -96,14 +95,14 @@ function Zones({ zones, nodes, open }: Rings & { open: OpenDialog }) {
             <div class="row spread">
               <h3>{name ?? t("Unknown zone")}</h3>
               {name !== null && nodes.some((node) => node.up && members.includes(node.id)) && (
-                <IfLost title={t("If zone {name} is lost", { name })} loss={ifLost} open={open} />
+                <IfLost title={t("If zone {name} is lost", { name })} loss={ifLost} />
               )}
             </div>
             <div class="nodes">
               {nodes
                 .filter((node) => members.includes(node.id))
                 .map((node) => (
-                  <NodeCard key={node.id} node={node} open={open} />
+                  <NodeCard key={node.id} node={node} />
                 ))}
             </div>
           </div>
@@ -118,7 +117,8 @@ function nodeState({ up, maintenance }: Node): [Tone, Phrase] {
   return maintenance ? ["warn", "In maintenance"] : ["good", "Up"];
 }
 
-function NodeCard({ node, open }: { node: Node; open: OpenDialog }) {
+function NodeCard({ node }: { node: Node }) {
+  const open = useDialog();
   const { mayOperate } = useSession();
   const [tone, state] = nodeState(node);
   const toggle = t(node.maintenance ? "End maintenance" : "Begin maintenance");
@@ -140,7 +140,7 @@ function NodeCard({ node, open }: { node: Node; open: OpenDialog }) {
       />
       {node.up && (
         <div class="row spread">
-          <IfLost title={t("If node {name} is lost", { name: node.id })} loss={node.ifLost} open={open} />
+          <IfLost title={t("If node {name} is lost", { name: node.id })} loss={node.ifLost} />
           {mayOperate && (
             <button
               type="button"
@@ -160,7 +160,8 @@ function lossVerdict({ survives }: Loss): [Tone, Phrase] {
   return survives ? ["good", "If lost: no outage"] : ["bad", "If lost: outage"];
 }
 
-function IfLost({ title, loss, open }: { title: string; loss: Loss; open: OpenDialog }) {
+function IfLost({ title, loss }: { title: string; loss: Loss }) {
+  const open = useDialog();
   const [tone, verdict] = lossVerdict(loss);
   const effects = (
     <>
@@ -179,7 +180,8 @@ function IfLost({ title, loss, open }: { title: string; loss: Loss; open: OpenDi
   );
 }
 
-function RingCard({ ring, now, open }: { ring: Ring; now: number; open: OpenDialog }) {
+function RingCard({ ring, now }: { ring: Ring; now: number }) {
+  const open = useDialog();
   const { mayOperate } = useSession();
   const { name, leader, term, featureLevel, health, slowestVoter } = ring;
   const ofFollower = (cell: (replica: Replica) => string) => (replica: Replica) =>

@@ -3,7 +3,7 @@ import type { Policy, User } from "../api/action-types";
 import { useSession } from "../api/hooks";
 import { Action, ChangeForm, Check, Create } from "../components/change";
 import { Input, Select } from "../components/controls";
-import type { OpenDialog } from "../components/dialog";
+import { useDialog } from "../components/dialog";
 import { Notice } from "../components/layout";
 import { t } from "../i18n/text";
 import { href } from "../route";
@@ -115,8 +115,8 @@ export const AddPolicy = ({ user, existing }: { user: string; existing: Policy[]
   </Action>
 );
 
-/** The table owns the dialogs, because a row may disappear while its dialog is open. */
-export function PolicyActions({ user, policy, open }: { user: string; policy: Policy; open: OpenDialog }) {
+export function PolicyActions({ user, policy }: { user: string; policy: Policy }) {
+  const open = useDialog();
   const { resource, type, decision } = policy;
   const removal = (
     <ChangeForm

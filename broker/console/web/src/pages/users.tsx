@@ -2,7 +2,6 @@ import type { Policy, User, UserDetails } from "../api/action-types";
 import { EVERY_MS, useApi, useSession } from "../api/hooks";
 import type { Page } from "../api/types";
 import { Search, useSettled } from "../components/controls";
-import { useDialog } from "../components/dialog";
 import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { column, figure, PagedTable, paging, Table } from "../components/table";
 import { t } from "../i18n/text";
@@ -96,7 +95,6 @@ function UserPage({ name }: { name: string }) {
 }
 
 function Policies({ user, policies }: UserDetails) {
-  const [dialog, open] = useDialog();
   return (
     <Card title={t("Rights")} aside={<AddPolicy user={user.name} existing={policies} />}>
       <p class="muted">
@@ -123,10 +121,9 @@ function Policies({ user, policies }: UserDetails) {
           column("Actions", ({ actions }) => actions.join(", ")),
           column("Source addresses", ({ sources }) => sources.join(", ") || t("any")),
           column("Rings", (policy) => rings(policy.rings, policy.rings.length < user.rings.length)),
-          figure("Change", (policy) => <PolicyActions user={user.name} policy={policy} open={open} />),
+          figure("Change", (policy) => <PolicyActions user={user.name} policy={policy} />),
         ]}
       />
-      {dialog}
     </Card>
   );
 }
