@@ -1,5 +1,9 @@
 package io.ringmq.admin.cluster;
 
+import static io.ringmq.admin.cluster.Responses.await;
+import static io.ringmq.admin.cluster.Responses.awaitResult;
+import static io.ringmq.admin.cluster.Responses.requireSuccess;
+
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.cluster.BrokerClassifier;
 import io.ringmq.remoting.cluster.BrokerClassifier.Listing;
@@ -12,7 +16,6 @@ import io.ringmq.remoting.header.BrokerHeaders.StartVerifyHeader;
 import io.ringmq.remoting.header.BrokerHeaders.TransferLeaderHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
-import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.ClientOptions;
 import io.ringmq.remoting.transport.ClientTls;
 import io.ringmq.remoting.transport.ConnectionListener;
@@ -33,7 +36,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -175,7 +177,8 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Returns the rings and the Apache RocketMQ brokers of all nameservers that respond in time.
+     * Returns the rings of the first nameserver that lists any. The other nameservers that respond in time add their
+     * Apache RocketMQ brokers, and the responding replicas of rings that are missing or unhealthy.
      *
      * @throws ClusterAdminException in the same cases as {@link #queryRings}
      */
@@ -429,46 +432,6 @@ public final class AdminClient implements AutoCloseable {
 
     private Command sign(String address, Command request) {
         return key.signFor(address, request, clock.millis(), random.nextLong());
-    }
-
-    private static Command await(String peerName, CompletableFuture<Command> response) {
-        return requireSuccess(peerName, awaitResult(peerName, response));
-    }
-
-    private static Command requireSuccess(String peerName, Command response) {
-        if (response.code() != ResponseCode.SUCCESS) {
-            throw refusal(peerName, response);
-        }
-        return response;
-    }
-
-    static <T> T awaitResult(String peerName, CompletableFuture<T> response) {
-        try {
-            return response.get();
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            if (cause instanceof ClusterAdminException refusal) {
-                throw refusal;
-            }
-            throw ClusterAdminException.temporary(peerName + " did not answer: " + cause.getMessage(), cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterAdminException("interrupted while waiting for " + peerName, e);
-        }
-    }
-
-    private static ClusterAdminException refusal(String peerName, Command response) {
-        String message = peerName + " refused (code " + response.code() + "): " + response.remark();
-        if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED && peerName.startsWith("nameserver")) {
-            return new ClusterAdminException(message
-                    + "; that is the port of a ring, but --namesrv needs a nameserver port," + " 9876 by default");
-        }
-        if (response.code() == ResponseCode.NO_PERMISSION) {
-            return ClusterAdminException.unauthorized(message);
-        }
-        boolean temporary =
-                response.code() == ResponseCode.SYSTEM_BUSY || response.code() == ResponseCode.SERVICE_NOT_AVAILABLE;
-        return temporary ? ClusterAdminException.temporary(message, null) : new ClusterAdminException(message);
     }
 
     @Override

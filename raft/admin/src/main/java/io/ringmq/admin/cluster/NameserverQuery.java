@@ -1,6 +1,6 @@
 package io.ringmq.admin.cluster;
 
-import static io.ringmq.admin.cluster.AdminClient.awaitResult;
+import static io.ringmq.admin.cluster.Responses.awaitResult;
 
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.cluster.BrokerClassifier.Listing;

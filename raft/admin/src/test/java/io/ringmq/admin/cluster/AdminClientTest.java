@@ -78,6 +78,15 @@ class AdminClientTest {
         assertEquals(List.of(listed.get("broker-a")), three.survey().apacheBrokers());
     }
 
+    @Test
+    void aLaterNameserverAddsNothingToAHealthyRing() {
+        listed.put("ring-0", ring("ring-0", Map.of(0L, "ring-0:1", 1L, "ring-0:2")));
+        Map<String, BrokerData> removed = Map.of("ring-0", ring("ring-0", Map.of(2L, "ring-0:3")));
+        AdminClient three = withTwoMoreNameservers(removed, CompletableFuture.failedFuture(new IOException("refused")));
+
+        assertEquals(List.of("ring-0:1", "ring-0:2"), replicaAddresses(three));
+    }
+
     private static BrokerData ring(String name, Map<Long, String> addresses) {
         return new BrokerData("c", name, addresses, null, false);
     }
