@@ -1,6 +1,7 @@
 package io.ringmq.broker.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.remoting.protocol.CommandCodec;
@@ -71,11 +72,16 @@ class MemoryPlanTest {
 
     @Test
     void theAdvisedHeapEndsTheWarning() {
-        for (MemoryPlan plan : defaultPlans()) {
-            shortage(withBackup(plan, plan.heapBytes() / 2), 64 * GIB).ifPresent(advice -> {
-                long advisedBytes = Long.parseLong(advice.replaceAll("\\D", "")) * MIB;
-                assertTrue(withBackup(plan, advisedBytes).fitsHeap(), () -> plan + ": " + advice);
-            });
+        List<MemoryPlan> tooSmall = defaultPlans().stream()
+                .map(plan -> withBackup(plan, plan.heapBytes() / 2))
+                .filter(plan -> !plan.fitsHeap())
+                .toList();
+        assertFalse(tooSmall.isEmpty());
+
+        for (MemoryPlan plan : tooSmall) {
+            String advice = shortage(plan, 64 * GIB).orElseThrow();
+            long advisedBytes = Long.parseLong(advice.replaceAll("\\D", "")) * MIB;
+            assertTrue(withBackup(plan, advisedBytes).fitsHeap(), () -> plan + ": " + advice);
         }
     }
 
