@@ -100,6 +100,11 @@ export function Reached({ change, done, children }: { change: Change; done: stri
 
 const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Values;
 
+/** Goes to the next address, unless the user has already left the page. */
+function leave(page: string, next?: string) {
+  if (next && currentRoute().path.join("/") === page) location.hash = next;
+}
+
 interface ChangeFormProps {
   action: string;
   label: Phrase;
@@ -132,17 +137,14 @@ export function ChangeForm({
   const next = result?.done ? result.next : undefined;
   const [page] = useState(currentRoute().path.join("/"));
   // A plain effect waits for the next paint, and never runs if the dialog is closed before then.
-  useLayoutEffect(
-    () => () => {
-      if (next && currentRoute().path.join("/") === page) location.hash = next;
-    },
-    [next, page],
-  );
+  useLayoutEffect(() => () => leave(page, next), [next, page]);
   async function change(form: HTMLFormElement) {
     const values = valuesOf(form);
     const { data } = await send<Change>("POST", `actions/${action}`, request(values));
     // If the page's subject was deleted, there is nothing to show behind an open dialog.
     if (!leadsTo || !form.isConnected) dispatchEvent(new Event(CHANGED));
+    // If the dialog was closed early, only a deletion leads away: the user may be working on a page that still exists.
+    if (danger && data.done && !form.isConnected) leave(page, leadsTo?.(values));
     return { ...data, next: leadsTo?.(values) };
   }
   const warned = !result?.done && warning?.(typed);

@@ -87,7 +87,8 @@ final class ConsoleActionsWalk {
 
     private static void close(ConsoleTab tab) {
         tab.dialog().getByText(Pattern.compile("^(Close|Cancel)$")).click();
-        assertThat(tab.dialog()).hasCount(0);
+        // The element is removed only once the page has handled the close event.
+        assertThat(tab.page().locator("dialog")).hasCount(0);
     }
 
     private static void finish(ConsoleTab tab, String button, String outcome) {

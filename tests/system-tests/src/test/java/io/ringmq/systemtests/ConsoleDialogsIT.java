@@ -58,21 +58,37 @@ class ConsoleDialogsIT {
 
     @Test
     void thePageReloadsIfTheDialogClosesWhileTheRequestIsInFlight() {
-        List<Route> held = new ArrayList<>();
-        tab.page().route("**/actions/create-user", held::add);
         tab.press("Pause updates");
         tab.follow("Users");
         assertThat(tab.row("Users", "admin")).isVisible();
         tab.press("Create a user");
         tab.field("Name").fill("grace");
-        tab.press("Create");
-        tab.page().waitForCondition(() -> !held.isEmpty());
 
+        submitAndCloseInFlight("Create");
+
+        assertThat(tab.row("Users", "grace")).isVisible();
+    }
+
+    @Test
+    void aDeletionLeadsToTheListIfTheDialogClosesWhileTheRequestIsInFlight() {
+        node.user("edith");
+        tab.open("users/edith");
+        tab.press("Delete");
+        tab.field("Type the name to confirm").fill("edith");
+
+        submitAndCloseInFlight("Delete");
+
+        assertThat(tab.page().locator("h1")).hasText("Users");
+    }
+
+    private void submitAndCloseInFlight(String button) {
+        List<Route> held = new ArrayList<>();
+        tab.page().route("**/actions/*", held::add);
+        tab.press(button);
+        tab.page().waitForCondition(() -> !held.isEmpty());
         tab.press("Close");
         assertThat(tab.page().locator("dialog")).hasCount(0);
         held.get(0).resume();
-
-        assertThat(tab.row("Users", "grace")).isVisible();
     }
 
     @Test

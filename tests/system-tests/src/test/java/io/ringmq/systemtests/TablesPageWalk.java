@@ -72,6 +72,11 @@ record TablesPageWalk(ConsoleTab tab, String nameserver) {
         assertThat(tab.fact("Version")).hasText("61");
         tab.inspect("key");
         tab.press("Edit");
+        assertThat(tab.dialog()).isVisible();
+        tab.page().goBack();
+        assertThat(tab.dialog()).hasCount(0);
+        tab.page().goForward();
+        tab.press("Edit");
         assertThat(tab.field("Time to live in seconds")).not().isEmpty();
         config.put(KEY, "theirs");
         save("Save", "has version 64, not 61");
