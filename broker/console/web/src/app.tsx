@@ -27,6 +27,7 @@ import { SESSION_ENDED, send } from "./api/client";
 import { EVERY_MS, PausedContext, SessionContext, useAction, useApi, useSession } from "./api/hooks";
 import type { Session } from "./api/types";
 import { DialogProvider } from "./components/dialog";
+import { useLateFailures } from "./components/late-failures";
 import { Badge, Heading, Loaded, Notice, Problem } from "./components/layout";
 import { type Phrase, t } from "./i18n/text";
 import { DeadLettersOfGroup, DeadLettersPage } from "./pages/dead-letters";
@@ -43,7 +44,7 @@ import { TopicPage, TopicsPage } from "./pages/topics";
 import { UsersPage } from "./pages/users";
 import { TimerPage, TimersPage, TransactionPage, TransactionsPage } from "./pages/waiting";
 import { usePreferences } from "./preferences";
-import { href, useRoute } from "./route";
+import { href, pageId, useRoute } from "./route";
 
 /** An entry of the menu, with its pages at `#/path` and `#/path/name`. */
 interface Section {
@@ -79,6 +80,7 @@ export function App() {
   const preferences = usePreferences();
   const [session, setSession] = useState<Session | null>(null);
   const [loggingIn, setLoggingIn] = useState(false);
+  const failures = useLateFailures(session);
   useLayoutEffect(() => {
     const forget = () => setSession(null);
     addEventListener(SESSION_ENDED, forget);
@@ -98,7 +100,7 @@ export function App() {
     );
   return (
     <SessionContext.Provider value={session}>
-      <Shell>
+      <Shell notices={failures}>
         {tools}
         <SessionButton onLogIn={() => setLoggingIn(true)} onSession={begin} />
       </Shell>
@@ -148,13 +150,14 @@ function SessionButton({ onLogIn, onSession }: { onLogIn: () => void; onSession:
   );
 }
 
-function Shell({ children }: { children: Children }) {
-  const { path } = useRoute();
+function Shell({ notices, children }: { notices: Children; children: Children }) {
+  const route = useRoute();
+  const { path } = route;
   const { cluster, node, user, mayChange, mayOperate } = useSession();
   const [paused, setPaused] = useState(false);
   const [menuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const page = href(path);
+  const page = pageId(route);
   const shown = useRef(page);
   useLayoutEffect(() => {
     // As after loading a document, keyboards and screen readers start at the top of the new page.
@@ -202,6 +205,7 @@ function Shell({ children }: { children: Children }) {
         </div>
       </header>
       <main ref={main} tabIndex={-1}>
+        {notices}
         {paused && (
           <Notice tone="info" role="status">
             {t("Updates are paused.")}

@@ -35,6 +35,21 @@ function decode(name: string): string {
 
 export const currentRoute = () => parseRoute(location.hash);
 
+/** The parameters that select the subject of a details page, by section. All others only filter or sort a page. */
+const SUBJECT_PARAMETERS = new Map([
+  ["tables", ["key"]],
+  ["messages", ["ring", "position"]],
+  ["timers", ["ring", "position"]],
+  ["transactions", ["ring", "position"]],
+]);
+
+/** Identifies the page of a route. A page keeps its state and its dialog until this value changes. */
+export function pageId({ path, query }: Route): string {
+  const [section = "", name] = path;
+  const parameters = (name && SUBJECT_PARAMETERS.get(section)) || [];
+  return href(path, Object.fromEntries(parameters.map((parameter) => [parameter, query[parameter]])));
+}
+
 /** Changes parameters of the current page without adding an entry to the browser's history. */
 export function changeQuery(changes: Query) {
   const { path, query } = currentRoute();

@@ -23,6 +23,8 @@ export class ApiError extends Error {
   }
 }
 
+export const endsSession = (error: unknown) => error instanceof ApiError && error.reason?.code === "login-required";
+
 export function explain(error: unknown): string {
   if (!(error instanceof ApiError)) return String(error);
   if (error.reason) return say(error.reason);
@@ -51,8 +53,9 @@ async function exchange<T>(
     if (response.ok) return await read(response);
     if (response.status === TOO_LARGE) throw new ApiError(method, TOO_LARGE, null);
     const { error }: Failure = await response.json();
-    if (error.code === "login-required") dispatchEvent(new Event(SESSION_ENDED));
-    throw new ApiError(method, response.status, error);
+    const refusal = new ApiError(method, response.status, error);
+    if (endsSession(refusal)) dispatchEvent(new Event(SESSION_ENDED));
+    throw refusal;
   } catch (error) {
     throw error instanceof ApiError ? error : new ApiError(method, null, null);
   } finally {

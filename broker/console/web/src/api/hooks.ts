@@ -1,7 +1,8 @@
 import { createContext } from "preact";
-import { useCallback, useContext, useLayoutEffect, useState } from "preact/hooks";
+import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { t } from "../i18n/text";
 import type { Query } from "../route";
-import { ApiError, get, url } from "./client";
+import { ApiError, endsSession, explain, get, url } from "./client";
 import type { ApiResponse, Session } from "./types";
 
 export const EVERY_MS = { rings: 500, statistics: 1_000, lists: 3_000 } as const;
@@ -85,18 +86,57 @@ export function useApi<T>(path: string, query: Query = {}, everyMs?: number): Re
   );
 }
 
-/** Tracks an action that a button starts. A failure keeps the result of the previous run. */
-export function useAction<T>() {
+export const EnclosingDialogContext = createContext<{ title: string; isOpen: () => boolean } | null>(null);
+
+/** The window event for an action that has failed, wholly or in part, after its dialog was closed. */
+export const LATE_FAILURE = "ringmq-late-failure";
+
+export interface LateFailure {
+  title: string;
+  user: Session["user"];
+  /** The page on which the action was started. */
+  address: string;
+  startedAt: number;
+  errors: string[];
+}
+
+/**
+ * Tracks an action that a button starts. A failure keeps the result of the previous run. If the action can succeed in
+ * part, `errorsOf` must describe the parts that have failed.
+ */
+export function useAction<T>(errorsOf: (result: T) => string[] = () => []) {
   const [state, setState] = useState<{ running?: boolean; result?: T; error?: unknown }>({});
+  const session = useContext(SessionContext);
+  const dialog = useContext(EnclosingDialogContext);
+  const unmounted = useRef(false);
+  useLayoutEffect(
+    () => () => {
+      unmounted.current = true;
+    },
+    [],
+  );
+  // The browser queues the close event, so the content of a closed dialog stays mounted for a moment.
+  const isClosed = () => unmounted.current || dialog?.isOpen() === false;
   async function run(action: () => Promise<T>) {
     if (state.running) return;
+    const origin = { address: location.hash, startedAt: Date.now() };
+    function reportIfClosed(errors: string[]) {
+      if (!dialog || !session || !isClosed() || errors.length === 0) return;
+      const detail = { ...origin, title: dialog.title, user: session.user, errors };
+      dispatchEvent(new CustomEvent<LateFailure>(LATE_FAILURE, { detail }));
+    }
     setState({ running: true, result: state.result });
-    setState(
-      await action().then(
-        (result) => ({ result }),
-        (error: unknown) => ({ error, result: state.result }),
-      ),
-    );
+    try {
+      const result = await action();
+      setState({ result });
+      reportIfClosed(errorsOf(result));
+    } catch (error) {
+      setState({ error, result: state.result });
+      // The user reads this after the next login, when the node's advice to log in is out of date.
+      reportIfClosed([
+        endsSession(error) ? t("The request was refused because the session had ended.") : explain(error),
+      ]);
+    }
   }
-  return { ...state, run };
+  return { ...state, run, isClosed };
 }

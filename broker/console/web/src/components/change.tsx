@@ -4,7 +4,7 @@ import type { Change } from "../api/action-types";
 import { ApiError, send } from "../api/client";
 import { CHANGED, EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
 import { type Phrase, say, t } from "../i18n/text";
-import { changeQuery, currentRoute, type Query } from "../route";
+import { changeQuery, currentRoute, pageId, type Query } from "../route";
 import { edited, type Values } from "../typed";
 import { Input } from "./controls";
 import { Buttons, Dialog, useDialog } from "./dialog";
@@ -78,6 +78,9 @@ export function TextArea({ label, ...attributes }: TextAreaProps) {
   );
 }
 
+export const ringErrors = ({ rings }: Change) =>
+  rings.flatMap(({ ring, error }) => (error ? [`${ring}: ${say(error)}`] : []));
+
 /** Shows which rings have applied a change, and why the others have not. */
 export function Reached({ change, done, children }: { change: Change; done: string; children?: Children }) {
   const reached = change.rings.filter(({ error }) => !error).map(({ ring }) => ring);
@@ -85,14 +88,9 @@ export function Reached({ change, done, children }: { change: Change; done: stri
     <Notice tone={change.done ? "good" : "warn"} role="alert">
       <strong>{change.done ? done : t("The action was only partly completed.")}</strong>
       {reached.length > 0 && <p>{t("Rings reached: {rings}.", { rings: reached.join(", ") })}</p>}
-      {change.rings.map(
-        ({ ring, error }) =>
-          error && (
-            <p key={ring}>
-              {ring}: {say(error)}
-            </p>
-          ),
-      )}
+      {ringErrors(change).map((error) => (
+        <p key={error}>{error}</p>
+      ))}
       {children}
     </Notice>
   );
@@ -102,7 +100,7 @@ const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form
 
 /** Goes to the next address, unless the user has already left the page. */
 function leave(page: string, next?: string) {
-  if (next && currentRoute().path.join("/") === page) location.hash = next;
+  if (next && pageId(currentRoute()) === page) location.hash = next;
 }
 
 interface ChangeFormProps {
@@ -133,9 +131,9 @@ export function ChangeForm({
   children,
 }: ChangeFormProps) {
   const [typed, setTyped] = useState<Values>({});
-  const { run, running, result, error } = useAction<Change & { next?: string }>();
+  const { run, running, result, error } = useAction<Change & { next?: string }>(ringErrors);
   const next = result?.done ? result.next : undefined;
-  const [page] = useState(currentRoute().path.join("/"));
+  const [page] = useState(pageId(currentRoute()));
   // A plain effect waits for the next paint, and never runs if the dialog is closed before then.
   useLayoutEffect(() => () => leave(page, next), [next, page]);
   async function change(form: HTMLFormElement) {

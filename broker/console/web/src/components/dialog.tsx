@@ -1,7 +1,7 @@
 import { type ComponentChildren as Children, createContext, type VNode } from "preact";
-import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { send } from "../api/client";
-import { useAction, useResource } from "../api/hooks";
+import { EnclosingDialogContext, useAction, useResource } from "../api/hooks";
 import type { ApiResponse } from "../api/types";
 import { type Phrase, t } from "../i18n/text";
 import { Loaded, Notice, Problem } from "./layout";
@@ -10,11 +10,12 @@ import { Loaded, Notice, Problem } from "./layout";
 export function Dialog({ title, onClose, children }: { title: string; onClose: () => void; children: Children }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
+  const enclosing = useMemo(() => ({ title, isOpen: () => dialog.current?.open === true }), [title]);
   return (
     <dialog ref={dialog} aria-label={title} onClose={onClose}>
       <div class="stack">
         <h2>{title}</h2>
-        {children}
+        <EnclosingDialogContext.Provider value={enclosing}>{children}</EnclosingDialogContext.Provider>
       </div>
     </dialog>
   );
@@ -121,7 +122,9 @@ function Confirmation<T extends { done: boolean }>({
   const preview = useResource(
     useCallback((signal) => send<T>("POST", path, { ...request, dryRun: true }, signal), [path, request]),
   );
-  const change = useAction<ApiResponse<T>>();
+  const change = useAction<ApiResponse<T>>(({ data }) =>
+    data.done ? [] : [t("The action was only partly completed.")],
+  );
   const { result } = change;
   return (
     <>

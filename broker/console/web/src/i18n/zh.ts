@@ -71,6 +71,8 @@ export const zh = {
   Clients: "客户端",
   Close: "关闭",
   Closed: "已关闭",
+  "Closing the dialog stopped the action. Dead letters still open: {n}.":
+    "对话框已关闭，操作随之停止。尚未处理的死信：{n} 条。",
   "Cluster {cluster}": "集群 {cluster}",
   Committed: "已提交",
   Compressed: "已压缩",
@@ -395,6 +397,7 @@ export const zh = {
   "The number of queues limits how many consumers of a group work in parallel. Simple and gRPC consumers share queues.":
     "队列数限制一个消费组内同时工作的消费者数量。SimpleConsumer 和 gRPC 消费者可共享队列。",
   "The offsets were reset.": "位点已重置。",
+  "The request was refused because the session had ended.": "会话已结束，请求被拒绝。",
   "The restart has begun. This page shows its progress.": "重启已开始，本页将显示进度。",
   "The ring has no other voter.": "该复制环没有其他投票节点。",
   "The ring started": "复制环启动",

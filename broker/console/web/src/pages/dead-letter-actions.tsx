@@ -1,9 +1,9 @@
-import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useState } from "preact/hooks";
 import type { Progress } from "../api/action-types";
 import { send } from "../api/client";
 import { useAction, useResource } from "../api/hooks";
 import type { Message, Resent } from "../api/types";
-import { Reached } from "../components/change";
+import { Reached, ringErrors } from "../components/change";
 import { Commit } from "../components/dialog";
 import { Facts, Loaded, Notice } from "../components/layout";
 import { messageKey } from "../components/message-list";
@@ -18,13 +18,22 @@ interface ChosenProps {
   onHandled: (keys: string[]) => void;
 }
 
+function letterErrors({ results }: Pick<Resent, "results">): string[] {
+  const n = results.filter(({ error, leftOpen }) => error === null && leftOpen).length;
+  const stillOpen = t(
+    "Resent but still open, because no more can be marked as handled: {n}. Handle older dead letters first, then dismiss these.",
+    { n },
+  );
+  const errors = results.flatMap((result) => (result.error ? [`${messageKey(result)}: ${say(result.error)}`] : []));
+  return n > 0 ? [stillOpen, ...errors] : errors;
+}
+
 export function HandleChosen({ group, resend, letters, onHandled }: ChosenProps) {
-  const action = useAction<Resent>();
+  const action = useAction<Resent>(letterErrors);
   const n = letters.length;
   const again = letters.filter(({ handled }) => handled).length;
   const results = action.result?.results;
   const handled = results?.filter(({ error }) => error === null) ?? [];
-  const open = handled.filter(({ leftOpen }) => leftOpen).length;
   async function handle() {
     const messages = letters.map(({ ring, position }) => ({ ring, position }));
     const { data } = await send<Resent>("POST", resend ? "actions/resend" : "actions/dismiss", { group, messages });
@@ -49,24 +58,9 @@ export function HandleChosen({ group, resend, letters, onHandled }: ChosenProps)
           {handled.length > 0 && (
             <p>{t("Rings reached: {rings}.", { rings: [...new Set(handled.map(({ ring }) => ring))].join(", ") })}</p>
           )}
-          {open > 0 && (
-            <p>
-              {t(
-                "Resent but still open, because no more can be marked as handled: {n}. Handle older dead letters first, then dismiss these.",
-                {
-                  n: open,
-                },
-              )}
-            </p>
-          )}
-          {results.map(
-            (result) =>
-              result.error && (
-                <p key={messageKey(result)}>
-                  {messageKey(result)}: {say(result.error)}
-                </p>
-              ),
-          )}
+          {letterErrors({ results }).map((error) => (
+            <p key={error}>{error}</p>
+          ))}
         </Notice>
       )}
       <Commit label={resend ? "Resend" : "Dismiss"} state={action} onClick={() => action.run(handle)} />
@@ -83,21 +77,19 @@ export function HandleAll({ group, resend, onEnd }: { group: string; resend: boo
   const preview = useResource(
     useCallback((signal) => send<Progress>("POST", path, { group, dryRun: true }, signal), [path, group]),
   );
-  const action = useAction<Progress>();
+  const action = useAction<Progress>((progress) => [
+    ...ringErrors(progress),
+    ...(progress.remaining
+      ? [t("Closing the dialog stopped the action. Dead letters still open: {n}.", { n: progress.remaining })]
+      : []),
+  ]);
   const [handled, setHandled] = useState(0);
-  const closed = useRef(false);
-  useEffect(
-    () => () => {
-      closed.current = true;
-    },
-    [],
-  );
   async function handle(until?: number) {
     try {
       for (;;) {
         const { data } = await send<Progress>("POST", path, { group, until });
         setHandled((before) => before + data.handled);
-        if (!data.remaining || closed.current) return data;
+        if (!data.remaining || action.isClosed()) return data;
       }
     } finally {
       onEnd();

@@ -4,7 +4,6 @@ import { get, url } from "../api/client";
 import { EVERY_MS, useApi, useResource } from "../api/hooks";
 import type { Entry, Range, TableSummary, WatchEvent, WatchEvents } from "../api/table-types";
 import { useSettled } from "../components/controls";
-import { DialogProvider } from "../components/dialog";
 import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { BodyPreview } from "../components/message-list";
 import { column, figure, PAGE_SIZE, Pager, Table } from "../components/table";
@@ -66,10 +65,7 @@ export function TablesPage() {
 
 export function TablePage({ name }: { name: string }) {
   const { key } = currentRoute().query;
-  // A key and its table have the same path, but the dialog of one must not stay open over the other.
-  return (
-    <DialogProvider key={key}>{key ? <KeyPage table={name} name={key} /> : <Contents table={name} />}</DialogProvider>
-  );
+  return key ? <KeyPage table={name} name={key} /> : <Contents table={name} />;
 }
 
 function Contents({ table }: { table: string }) {
