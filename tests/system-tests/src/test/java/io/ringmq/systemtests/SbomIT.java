@@ -48,11 +48,15 @@ class SbomIT {
         for (JsonNode component : bom.get("components")) {
             String license = component.at("/licenses/0/license/id").asText()
                     + component.at("/licenses/0/expression").asText();
-            assertTrue(license.matches("[\\w.-]+( (AND|OR|WITH) [\\w.-]+)*"), component::toString);
+            assertTrue(license.matches("\\(?[\\w.-]+( (AND|OR|WITH) \\(?[\\w.-]+\\)?)*"), component::toString);
             licenses.put(component.get("purl").asText().replaceAll("@.*", ""), license);
         }
         assertEquals("Apache-2.0", licenses.get("pkg:maven/com.alipay.sofa/jraft-core"), "its POM names none");
         assertEquals("EPL-2.0 OR LGPL-2.1-only", licenses.get("pkg:maven/ch.qos.logback/logback-core"));
+        assertEquals(
+                "(Apache-2.0 OR GPL-2.0-only) AND BSD-3-Clause AND BSD-2-Clause AND Zlib AND bzip2-1.0.6",
+                licenses.get("pkg:maven/org.rocksdb/rocksdbjni"),
+                "its native library contains compression libraries");
         assertEquals("GPL-2.0-only WITH Classpath-exception-2.0", licenses.get("pkg:generic/openjdk"));
         assertEquals("MIT", licenses.get("pkg:npm/preact"));
         assertEquals(
