@@ -1,5 +1,6 @@
 package io.ringmq.systemtests;
 
+import static io.ringmq.remoting.Release.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +40,11 @@ class UpgradeIT {
             new Release("b86fd95", 1, "a release before 0.2.0", "release before 0.2.0, feature level 1");
     private static final Release WITH_TABLES =
             new Release("4ffa26e", 3, "release 0.2.0, feature levels 1 to 3", "release 0.2.0, feature levels 1 to 3");
+    private static final Release WITH_BACKUPS =
+            new Release("1d23d36", 4, "release 0.3.0, feature levels 1 to 4", "release 0.3.0, feature levels 1 to 4");
 
+    private static final int LATEST_LEVEL = 4;
+    private static final String THIS_BUILD = "release " + VERSION + ", feature levels 1 to " + LATEST_LEVEL;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SENDS_OF_A_STEP = 200;
     private static final int EXIT_BAD_CONFIGURATION = 78;
@@ -50,7 +55,11 @@ class UpgradeIT {
      * @param inRefusal its name in the output of {@code finalize}
      * @param inStatus its name in the output of {@code status}
      */
-    record Release(String commit, int level, String inRefusal, String inStatus) {}
+    record Release(String commit, int level, String inRefusal, String inStatus) {
+        boolean needsFinalize() {
+            return level < LATEST_LEVEL;
+        }
+    }
 
     @Test
     void upgradesFromTheEarliestBuildAndRollsBack() throws IOException, InterruptedException {
@@ -65,6 +74,11 @@ class UpgradeIT {
     @Test
     void upgradesFromTheReleaseWithTablesAndRollsBack() throws IOException, InterruptedException {
         thereAndBackAndThereAgainLosesNothing(WITH_TABLES);
+    }
+
+    @Test
+    void upgradesFromTheReleaseWithBackupsAndRollsBack() throws IOException, InterruptedException {
+        thereAndBackAndThereAgainLosesNothing(WITH_BACKUPS);
     }
 
     private static void thereAndBackAndThereAgainLosesNothing(Release release)
@@ -120,23 +134,29 @@ class UpgradeIT {
             restart(2, current);
             copy(2, current);
             lead(0);
-            Outcome withOldLeader = admin.run("finalize", "--yes");
-            assertEquals(1, withOldLeader.exitCode(), withOldLeader.toString());
-            assertTrue(withOldLeader.err().contains("upgrade all nodes first"), withOldLeader.toString());
+            if (earlier.needsFinalize()) {
+                assertRefused(admin.run("finalize", "--yes"), "upgrade all nodes first");
+            }
             lead(2);
             copy(1, old);
-            Outcome refused = admin.run("finalize");
-            assertEquals(1, refused.exitCode(), refused.toString());
-            assertTrue(refused.err().contains("runs " + earlier.inRefusal), refused.toString());
-            assertTrue(admin.run("status").out().contains(earlier.inStatus + " (n0, n1)"));
+            if (earlier.needsFinalize()) {
+                assertRefused(admin.run("finalize"), "runs " + earlier.inRefusal);
+            }
+            // Until the next version is set, this build has the same name as the last release.
+            String nodes = earlier.inStatus.equals(THIS_BUILD) ? " (n0, n1, n2)" : " (n0, n1)";
+            assertTrue(admin.run("status").out().contains(earlier.inStatus + nodes));
+        }
+
+        private static void assertRefused(Outcome outcome, String reason) {
+            assertEquals(1, outcome.exitCode(), outcome.toString());
+            assertTrue(outcome.err().contains(reason), outcome.toString());
         }
 
         void upgradeAndRollBack() {
             restartNameserver(current);
             List.of(0, 1).forEach(node -> restart(node, current));
-            assertTrue(admin.run("status")
-                    .out()
-                    .contains("feature level " + earlier.level + "; raft-admin finalize raises it to 4"));
+            String advice = earlier.needsFinalize() ? "; raft-admin finalize raises it to " + LATEST_LEVEL : "";
+            assertTrue(admin.run("status").out().contains("feature level " + earlier.level + advice + "\n"));
             List.of(2, 1, 0).forEach(node -> restart(node, old));
             restartNameserver(old);
         }
@@ -145,8 +165,16 @@ class UpgradeIT {
             List.of(0, 1, 2).forEach(node -> restart(node, current));
             restartNameserver(current);
             assertTrue(admin.untilDone("finalize", "--yes").out().contains("ring-0 has"));
-            assertTrue(admin.run("status").out().contains("ring-0 has feature level 4\n"));
+            assertTrue(admin.run("status").out().contains("ring-0 has feature level " + LATEST_LEVEL + "\n"));
             assertHealthy();
+            if (earlier.needsFinalize()) {
+                assertOldReleaseRefusesTheData();
+            } else {
+                restart(1, old);
+            }
+        }
+
+        private void assertOldReleaseRefusesTheData() {
             current.terminate(1);
             configure(1, old);
             old.launchNode(1);
