@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the output of {@code produce}: either progress and a summary, or a line for each message. */
 final class ReceiptPrinter implements SendPipeline.Listener, AutoCloseable {
+    /** The measurement begins with the first acknowledgement, so a rate over a shorter time can be far too high. */
+    private static final long MIN_RATE_MS = 1_000;
+
     private final Output output;
     private final Clock clock;
     private final boolean printEach;
@@ -63,7 +66,9 @@ final class ReceiptPrinter implements SendPipeline.Listener, AutoCloseable {
     static String progress(long count, long elapsedMs, double share) {
         return "Sent " + TerminalText.count(count, "message")
                 + (Double.isNaN(share) ? "" : ", " + Math.min(99, (int) (share * 100)) + "% of the file")
-                + (elapsedMs <= 0 ? "" : String.format(Locale.ROOT, ", %,d a second", count * 1000 / elapsedMs));
+                + (elapsedMs < MIN_RATE_MS
+                        ? ""
+                        : String.format(Locale.ROOT, ", %,d a second", count * 1000 / elapsedMs));
     }
 
     void summarize(String topic) {
