@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class SbomIT {
     private static final Path HOME = Distribution.fromSystemProperty().home();
+    private static final String SPDX_OPERAND = "([\\w.-]+|\\([\\w.-]+( OR [\\w.-]+)+\\))";
+    private static final String SPDX_EXPRESSION = SPDX_OPERAND + "( (AND|OR|WITH) " + SPDX_OPERAND + ")*";
 
     @TempDir
     private Path root;
@@ -48,7 +50,7 @@ class SbomIT {
         for (JsonNode component : bom.get("components")) {
             String license = component.at("/licenses/0/license/id").asText()
                     + component.at("/licenses/0/expression").asText();
-            assertTrue(license.matches("\\(?[\\w.-]+( (AND|OR|WITH) \\(?[\\w.-]+\\)?)*"), component::toString);
+            assertTrue(license.matches(SPDX_EXPRESSION), component::toString);
             licenses.put(component.get("purl").asText().replaceAll("@.*", ""), license);
         }
         assertEquals("Apache-2.0", licenses.get("pkg:maven/com.alipay.sofa/jraft-core"), "its POM names none");
