@@ -88,6 +88,15 @@ public final class History {
         return List.copyOf(objects.subList(0, Math.max(0, countUpTo(point) - 1)));
     }
 
+    /** Returns the lowest start of the log that is stated for a restore point or a later one, or the largest long. */
+    public long lowestLogStartFrom(LogObject point) {
+        return objects.stream()
+                .skip(before(point).size())
+                .mapToLong(HistoryObject::logStartOffset)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns whether the last object states that the ring is retired. */
     public boolean endsRetired() {
         RingMetadata last = objects.isEmpty()

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * is before the window only if the clocks of the store and of the nodes agree, so one wrong clock deletes nothing early.
  *
  * <p>The <em>base</em> is the newest snapshot that was uploaded before the last point before the window. That point stays, because
- * it has the state at the start of the window, and the next one may be much later. Descriptions are deleted before the
+ * it has the state at the start of the window, and the next one may be much later. The base is an older snapshot if a point needs
+ * more of the log, as the first points of a leader that has deleted less than its predecessor do. Descriptions are deleted before the
  * objects that they need, so a sweep can be interrupted at any time.
  */
 final class Sweep {
@@ -65,7 +66,8 @@ final class Sweep {
     List<SnapshotObject> run(StoredSnapshots snapshots) throws IOException {
         List<ObjectStore.Entry> entries = SnapshotObject.list(store, id);
         findWindowStart();
-        SnapshotObject base = firstPoint == null ? null : base(snapshots, entries, firstPoint);
+        History history = History.read(store, id);
+        SnapshotObject base = firstPoint == null ? null : base(snapshots, entries, firstPoint, history);
         String firstKept = base == null ? "" : base.name(id);
         for (ObjectStore.Entry entry : entries) {
             if (entry.name().compareTo(firstKept) < 0) {
@@ -90,7 +92,7 @@ final class Sweep {
             sweepLog(base.index(), hasUnfinishedSnapshot ? Math.min(neededOffset, firstRecentOffset) : neededOffset);
             deleteGaps(base.index());
         }
-        deleteHistory();
+        deleteHistory(history);
         return kept;
     }
 
@@ -111,7 +113,9 @@ final class Sweep {
         });
     }
 
-    private @Nullable SnapshotObject base(StoredSnapshots snapshots, List<ObjectStore.Entry> entries, LogObject point) {
+    private @Nullable SnapshotObject base(
+            StoredSnapshots snapshots, List<ObjectStore.Entry> entries, LogObject point, History history) {
+        long neededOffset = history.lowestLogStartFrom(point);
         Set<String> old = entries.stream()
                 .filter(entry -> entry.modifiedMs() <= windowStartMs)
                 .map(ObjectStore.Entry::name)
@@ -120,7 +124,8 @@ final class Sweep {
                 .filter(snapshot -> old.contains(snapshot.name(id)) && snapshot.timeMs() <= point.timeMs())
                 .filter(snapshot -> snapshot.index() <= point.lastIndex())
                 .filter(snapshot -> listing.ranges().stream().anyMatch(range -> range.supports(snapshot)))
-                .reduce((earlier, later) -> later)
+                .reduce((earlier, later) ->
+                        later.logStartOffset() > Math.max(neededOffset, earlier.logStartOffset()) ? earlier : later)
                 .orElse(null);
     }
 
@@ -192,9 +197,9 @@ final class Sweep {
         small.clear();
     }
 
-    private void deleteHistory() throws IOException {
+    private void deleteHistory(History history) throws IOException {
         if (firstPoint != null) {
-            for (HistoryObject object : History.read(store, id).before(firstPoint)) {
+            for (HistoryObject object : history.before(firstPoint)) {
                 delete(object.name(id));
             }
         }

@@ -87,6 +87,24 @@ class LogStartTest {
         assertEquals(0, planAt(ring.nowMs).logStartOffset());
     }
 
+    @Test
+    void theFirstPointOfALeaderWithALongerLogKeepsTheOlderSnapshotThatHasThatLog() throws IOException {
+        ring.run(30, 10_000);
+        ring.leader().retainFrom(Long.MAX_VALUE);
+        var unused = ring.leader().take();
+        ring.run(600, 100);
+        ring.elect(1);
+        ring.run(1, 100);
+        long electedMs = ring.nowMs;
+        ring.run(10, 100);
+        assertEquals(0, planAt(electedMs).logStartOffset());
+
+        ring.run(1_000, 100);
+        assertEquals(0, planAt(electedMs).logStartOffset());
+        ring.run(600, 100);
+        assertTrue(ring.points().snapshots().complete().get(0).timeMs() >= electedMs);
+    }
+
     private long lastStart() throws IOException {
         return ring.points().logStartAt(planAt(ring.nowMs).point());
     }
