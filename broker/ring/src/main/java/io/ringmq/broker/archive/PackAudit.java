@@ -39,6 +39,9 @@ final class PackAudit {
 
     private static final long RETRY_MS = 3_000;
 
+    /** How long an index counts as current after a read barrier. A sweep keeps expired packs for twice as long. */
+    private static final long CURRENT_MS = 5_000;
+
     /** A run ends after this many uploads, because the leader's rounds wait for the same thread. */
     private static final int MAX_REBUILDS = 16;
 
@@ -56,6 +59,7 @@ final class PackAudit {
     private volatile int generation;
 
     private volatile @Nullable String problem;
+    private volatile long currentUntilMs = Long.MIN_VALUE;
     private long nextRunMs;
     private long nextFullRunMs = Long.MIN_VALUE;
 
@@ -123,7 +127,7 @@ final class PackAudit {
             confirmed.clear();
             generation = current;
         }
-        Run run = new Run(nowMs >= nextFullRunMs);
+        Run run = new Run(nowMs >= nextFullRunMs, nowMs <= currentUntilMs);
         try {
             run.checkTopics();
             problem = null;
@@ -131,6 +135,9 @@ final class PackAudit {
                 nextFullRunMs = nowMs + PAUSE_PER_PAGE_MS * Math.max(1, run.pages);
             }
             nextRunMs = run.hasLosses ? nowMs + RETRY_MS * run.pages : nowMs;
+            if (run.needsCurrentIndex) {
+                catchUp();
+            }
         } catch (IOException e) {
             if (problem == null) {
                 LOG.warn(
@@ -143,9 +150,17 @@ final class PackAudit {
         }
     }
 
+    /** Lets the next run repair packs if the index is current by then. A replica that lags would bring expired packs back. */
+    private void catchUp() {
+        long nowMs = ring.runtime().uptimeMs().getAsLong();
+        nextRunMs = nowMs + RETRY_MS;
+        var unused = ring.group().readBarrier().thenRun(() -> currentUntilMs = nowMs + CURRENT_MS);
+    }
+
     /** One pass over the packs, in the order of their names. */
     private final class Run {
         final boolean isFull;
+        final boolean hasCurrentIndex;
 
         /** The sizes of the objects in the current page of the listing. */
         final NavigableMap<String, Long> page = new TreeMap<>();
@@ -153,9 +168,11 @@ final class PackAudit {
         int pages;
         int rebuilds;
         boolean hasLosses;
+        boolean needsCurrentIndex;
 
-        Run(boolean isFull) {
+        Run(boolean isFull, boolean hasCurrentIndex) {
             this.isFull = isFull;
+            this.hasCurrentIndex = hasCurrentIndex;
         }
 
         void checkTopics() throws IOException {
@@ -213,6 +230,10 @@ final class PackAudit {
             if (!ring.group().isLeader() && !Objects.requireNonNull(guard).isShared()) {
                 throw new IOException("this node's store lacks " + packs.name(pack) + ", so this node keeps its log;"
                         + " mount the share on every node, and give all the same archiveUrl or backupUrl");
+            }
+            if (!hasCurrentIndex) {
+                needsCurrentIndex = true;
+                return false;
             }
             PackBuilder content = rebuilder.rebuild(topic, pack, blocks);
             if (content == null) {

@@ -13,6 +13,7 @@ import io.ringmq.backup.marker.Markers;
 import io.ringmq.backup.marker.StoreRole;
 import io.ringmq.backup.store.Content;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.raft.SoloRaftGroup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,6 +65,16 @@ class LostPacksTest {
         node.pass(0);
         assertArrayEquals(original, stored());
         assertFalse(node.ring.ring().archive().fails());
+    }
+
+    @Test
+    void aReplicaThatIsCutOffDoesNotRebuildAPackThatTheOthersMayHaveDeleted() throws IOException {
+        ((SoloRaftGroup) node.ring.group()).depose();
+        node.objects.delete(pack);
+        node.pass(0);
+
+        assertEquals(List.of(), node.packs());
+        assertTrue(holdsFirstSegment());
     }
 
     @Test
