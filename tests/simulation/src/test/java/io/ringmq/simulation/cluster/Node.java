@@ -15,13 +15,15 @@ public final class Node {
     public final Clock clock = new WallClock();
 
     private final Scheduler scheduler;
+    private final Runnable ended;
     private long clockErrorMs;
     private boolean clockWasSet;
     private int crashes;
     private int level;
     private boolean inMaintenance;
 
-    Node(String name, Scheduler scheduler) {
+    Node(String name, Scheduler scheduler, Runnable ended) {
+        this.ended = ended;
         this.name = name;
         this.scheduler = scheduler;
     }
@@ -39,12 +41,17 @@ public final class Node {
     private Runnable end(Consumer<Replica> how) {
         if (crashes++ == 0) {
             replicas.forEach(how);
+            ended.run();
         }
         return () -> {
             if (--crashes == 0) {
                 replicas.forEach(Replica::start);
             }
         };
+    }
+
+    boolean isDown() {
+        return crashes > 0;
     }
 
     /** Returns the highest feature level of the node's release. */

@@ -14,6 +14,7 @@ import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.HandlerTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,10 +34,12 @@ public final class SimulatedCluster {
     public final SimulatedBucket bucket;
     public final Trace trace;
     public final SimulatedNetwork network;
-    public final List<Node> nodes =
-            Stream.of("n0", "n1", "n2").map(name -> new Node(name, scheduler)).toList();
+    public final List<Node> nodes = Stream.of("n0", "n1", "n2")
+            .map(name -> new Node(name, scheduler, this::nodeEnded))
+            .toList();
     public final List<SimulatedRing> rings;
     final Random random;
+    private final List<Runnable> outageListeners = new ArrayList<>();
 
     private final Set<String> machines = new TreeSet<>();
     private final KvStorage nameserverDisk = new MemoryKvStorage();
@@ -151,6 +154,17 @@ public final class SimulatedCluster {
         @Override
         public void save(KvConfig table) {
             saved = table;
+        }
+    }
+
+    /** Runs a listener whenever the last running node ends. */
+    public void onOutage(Runnable listener) {
+        outageListeners.add(listener);
+    }
+
+    private void nodeEnded() {
+        if (nodes.stream().allMatch(Node::isDown)) {
+            outageListeners.forEach(Runnable::run);
         }
     }
 }

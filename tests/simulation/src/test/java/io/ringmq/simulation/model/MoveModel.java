@@ -8,7 +8,6 @@ import java.util.Optional;
 /** The messages of a topic that moves between rings: all are consumed, and each key's in the order of their sends. */
 public final class MoveModel implements Model {
     private final boolean keepsMessages;
-    private final boolean keepsOrder;
 
     /** The keys of the acknowledged messages, by their numbers, which rise with time. */
     private final Map<Integer, String> acknowledged = new LinkedHashMap<>();
@@ -16,12 +15,15 @@ public final class MoveModel implements Model {
     /** The position of each message among the first deliveries. */
     private final Map<Integer, Integer> consumed = new HashMap<>();
 
+    /** How many of the first acknowledged messages must be in order. */
+    private int ordered;
+
     private boolean ended;
 
     /** Creates a model. Some faults lose messages, or change the queues of keys, without any move. */
     public MoveModel(boolean keepsMessages, boolean keepsOrder) {
         this.keepsMessages = keepsMessages;
-        this.keepsOrder = keepsOrder;
+        ordered = keepsOrder ? Integer.MAX_VALUE : 0;
     }
 
     public void acknowledged(String key, int number) {
@@ -32,6 +34,11 @@ public final class MoveModel implements Model {
         consumed.putIfAbsent(number, consumed.size());
     }
 
+    /** Records that all nodes are down. The rings return to the routes one by one, so keys may change their queues. */
+    public void ringsLeftRoutes() {
+        ordered = Math.min(ordered, acknowledged.size());
+    }
+
     /** Records that the move is complete, and that sends have succeeded after it. */
     public void ended() {
         ended = true;
@@ -40,9 +47,10 @@ public final class MoveModel implements Model {
     @Override
     public Optional<String> violation() {
         Map<String, Integer> previous = new HashMap<>();
-        for (Map.Entry<Integer, String> message : acknowledged.entrySet()) {
+        for (Map.Entry<Integer, String> message :
+                acknowledged.entrySet().stream().limit(ordered).toList()) {
             Integer before = previous.put(message.getValue(), message.getKey());
-            if (keepsOrder && before != null && position(message.getKey()) < position(before)) {
+            if (before != null && position(message.getKey()) < position(before)) {
                 return Optional.of(
                         "message " + message.getKey() + " has overtaken " + before + " of " + message.getValue());
             }

@@ -25,7 +25,7 @@ public final class Moves implements Workload {
 
     /** The faults that may give a producer a partial route, or keep it from the nameserver. */
     private static final List<String> REROUTING =
-            List.of("closed-ring", "crash-all", "crash-nameserver", "lost-responses", "partition", "slow-link");
+            List.of("closed-ring", "crash-nameserver", "lost-responses", "partition", "slow-link");
 
     /** The requests that would undo what other workloads do to their users, groups and quotas in one ring after the other. */
     private static final Set<Integer> WITHHELD = Set.of(
@@ -55,6 +55,7 @@ public final class Moves implements Workload {
         this.choices = choices;
         boolean keeps = LOSING.stream().noneMatch(simulation::hasFault);
         MoveModel model = new MoveModel(keeps, keeps && REROUTING.stream().noneMatch(simulation::hasFault));
+        simulation.cluster.onOutage(model::ringsLeftRoutes);
         try (Admin admin = Clients.admin(simulation)) {
             admin.groups().create(OrderedTraffic.GROUP);
         }
