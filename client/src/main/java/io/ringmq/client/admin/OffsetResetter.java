@@ -43,10 +43,15 @@ record OffsetResetter(RingExecutor cluster, String group, String topic, ResetTar
         if (position == null) {
             return RingResults.having(cluster.each(ring -> moves(ring, target.timeMs, Map.of())), "topic", topic);
         }
-        return RingResults.having(
-                cluster.each(ring -> ring.name().equals(position.ring()) ? move(ring, position) : Optional.empty()),
-                "queue",
-                topic + "/" + position.ring() + "/" + position.queue());
+        RingResults<Optional<List<Move>>> results =
+                cluster.each(ring -> ring.name().equals(position.ring()) ? move(ring, position) : Optional.empty());
+        if (results.values().values().stream().allMatch(Optional::isEmpty)) {
+            throw new AdminException(
+                    Reason.NOT_FOUND,
+                    "there is no queue '" + topic + "/" + position.ring() + "/" + position.queue() + "'"
+                            + results.requireAllRings() + "; the description of the topic lists its queues");
+        }
+        return RingResults.having(results, "topic", topic);
     }
 
     private Optional<List<Move>> move(RingAdminClient ring, ResetTarget.QueuePosition position) {

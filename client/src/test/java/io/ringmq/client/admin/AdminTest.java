@@ -307,6 +307,18 @@ class AdminTest {
     }
 
     @Test
+    void aResetInAMissingQueueDoesNotAdviseCreatingOne() {
+        east.respond(RequestCode.PREVIEW_RESET, request -> "{'queues':[]}");
+
+        AdminException failure = assertThrows(
+                AdminException.class, () -> admin.groups().reset("g", "orders", ResetTarget.offset("east", 99, 0)));
+        assertEquals(
+                "there is no queue 'orders/east/99'; the description of the topic lists its queues",
+                failure.getMessage());
+        assertEquals(AdminException.Remedy.NONE, failure.remedy());
+    }
+
+    @Test
     void aResetToAnOffsetTakesTheCountsOfARingThatKnowsTheOffset() {
         String move = "{'queues':[{'ring':'east','queue':1,'from':4,'to':%s,'again':%d,'skipped':%d}]}";
         Function<Command, String> byTime = request ->

@@ -218,7 +218,7 @@ public final class GroupCommand {
 
     /** Returns the topics in which a group has offsets. The reset of a topic takes care of its retries. */
     private static List<String> topicsOf(Groups groups, String group) {
-        List<String> topics = groups.describe(group).queues().stream()
+        List<String> topics = queuesOf(groups, group).stream()
                 .map(GroupDescription.QueueLag::topic)
                 .filter(topic -> !TopicNames.isRetry(topic))
                 .distinct()
@@ -227,6 +227,20 @@ public final class GroupCommand {
             throw new CliException("group " + group + " has no offsets in any topic; name a topic after the group");
         }
         return topics;
+    }
+
+    private static List<GroupDescription.QueueLag> queuesOf(Groups groups, String group) {
+        try {
+            return groups.describe(group).queues();
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.NOT_FOUND) {
+                throw e;
+            }
+            throw new CliException(
+                    e.getMessage()
+                            + "; see 'ringmq group list'. To reset an expired group, name a topic after the group",
+                    e);
+        }
     }
 
     /** Prints the previews by topic, and returns the question about them. */

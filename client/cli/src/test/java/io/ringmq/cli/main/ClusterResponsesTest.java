@@ -80,6 +80,12 @@ class ClusterResponsesTest {
         assertTrue(run.err().contains("Loss: unknown in east"), "these rings do not list their backlogs");
     }
 
+    @Test
+    void theResetOfAnExpiredGroupAsksForTheTopic() {
+        String error = run("group reset expired --to first -y").err();
+        assertTrue(error.contains("To reset an expired group, name a topic"), error);
+    }
+
     private TestRun run(String line) {
         return TestRun.of((line + " -n " + address).split(" "));
     }
