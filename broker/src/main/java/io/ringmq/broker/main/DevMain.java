@@ -84,7 +84,7 @@ public final class DevMain implements Callable<Integer> {
                 }
                 throw new IOException(e.getMessage() + "; stop the process that has this port, which may be another"
                         + " ringmq dev, or choose other ports: ringmq dev --port "
-                        + (port == null ? 19876 : port + 10));
+                        + DevNode.freePort(DevMain::isFree));
             }
         });
     }

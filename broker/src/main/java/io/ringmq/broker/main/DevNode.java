@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
     private static final String HOST = "127.0.0.1";
     private static final int GRPC_PORT = 8081;
     private static final int OTHER_GRPC_PORT = 10_910;
+    private static final int SUGGESTED_PORT = 19_876;
+    private static final int PORTS = 6;
     private static final int MAX_PORT = 65_530;
     private static final int KEY_BYTES = 32;
 
@@ -84,6 +87,14 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
             all.put("grpcPort", String.valueOf(OTHER_GRPC_PORT));
         }
         return all;
+    }
+
+    /** Returns a value for {@code --port} whose ports are all free, or else the first one that was tried. */
+    static int freePort(IntPredicate isFree) {
+        return IntStream.iterate(SUGGESTED_PORT, first -> first <= MAX_PORT, first -> first + 10)
+                .filter(first -> IntStream.range(first, first + PORTS).allMatch(isFree))
+                .findFirst()
+                .orElse(SUGGESTED_PORT);
     }
 
     private String port(int afterFirst, int usual) {

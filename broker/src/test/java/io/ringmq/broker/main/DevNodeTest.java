@@ -48,6 +48,12 @@ class DevNodeTest {
     }
 
     @Test
+    void thePortsThatItSuggestsAreAllFree() {
+        assertEquals(19_876, DevNode.freePort(port -> true));
+        assertEquals(19_896, DevNode.freePort(port -> port != 19_876 && port != 19_891));
+    }
+
+    @Test
     void settingsFixedByItsOptionsCannotBeOverridden() {
         assertThrows(
                 IOException.class, () -> new DevNode(directory, true, null).config(directory, Map.of("dataDir", "/x")));
