@@ -59,7 +59,7 @@ public final class StoreGuard {
 
         RaftPeer self();
 
-        /** Returns the other voters that are known to write markers. */
+        /** Returns the other voters whose markers a shared store must have. */
         List<RaftPeer> peers();
 
         /** Returns whether the replica knows of objects that the ring has uploaded in this role. */

@@ -37,10 +37,21 @@ public record MarkingReplica(StoreRole role, RaftGroup group, RingHistory histor
 
     @Override
     public List<RaftPeer> peers() {
-        Map<RaftPeer, Introduction> others = group.membership().introductions().known();
-        return group.membership().voters().stream()
-                .filter(voter ->
-                        others.getOrDefault(voter, Introduction.NONE).settings().contains(role.announcement()))
+        List<RaftPeer> others = group.membership().voters().stream()
+                .filter(voter -> !voter.equals(self()))
+                .toList();
+        return marking(role, others, group.membership().introductions().known());
+    }
+
+    /** A replica that has heard from no majority, as after a restart, expects a marker of each silent voter too. */
+    static List<RaftPeer> marking(StoreRole role, List<RaftPeer> otherVoters, Map<RaftPeer, Introduction> known) {
+        boolean knowsMajority =
+                2 * otherVoters.stream().filter(known::containsKey).count() >= otherVoters.size();
+        return otherVoters.stream()
+                .filter(voter -> {
+                    Introduction heard = known.get(voter);
+                    return heard == null ? !knowsMajority : heard.settings().contains(role.announcement());
+                })
                 .toList();
     }
 

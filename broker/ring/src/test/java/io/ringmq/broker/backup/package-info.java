@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.backup;
+
+import org.jspecify.annotations.NullMarked;
