@@ -52,6 +52,7 @@ public record ClusterSpec(
         String heap,
         Map<String, String> brokerKeys,
         Placement placement) {
+    public static final String NAME = "RingMQ";
     public static final int NODES = 3;
     /** The number of nodes that can be added to the three. */
     public static final int JOINERS = 3;
@@ -308,7 +309,7 @@ public record ClusterSpec(
     /** The properties file of a broker, as text. */
     String brokerConfig(int node) {
         Map<String, String> keys = new TreeMap<>();
-        keys.put("clusterName", "RingMQ");
+        keys.put("clusterName", NAME);
         keys.put("nodeId", nodeName(node));
         String founders = joinWithCommas(NODES, this::member);
         keys.put("members", node < NODES ? founders : founders + "," + member(node));

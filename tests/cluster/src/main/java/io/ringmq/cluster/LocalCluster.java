@@ -170,7 +170,9 @@ public final class LocalCluster implements AutoCloseable {
             if (Files.exists(spec.nameserverConfigFile())) {
                 arguments.addAll(List.of("--config", spec.nameserverConfigFile().toString()));
             }
-            return JavaCommand.of(options, distribution.nameserver(), NAMESERVER_MAIN, arguments);
+            return distribution.isPackage()
+                    ? distribution.packagedServer(NAMESERVER, options, arguments)
+                    : JavaCommand.of(options, distribution.nameserver(), NAMESERVER_MAIN, arguments);
         }
         Path config = spec.dir().resolve(daemon.name() + ".properties");
         List<String> command = new ArrayList<>(spec.placement().launcherOf(daemon.name()));
@@ -180,8 +182,11 @@ public final class LocalCluster implements AutoCloseable {
         if (Files.exists(bootId)) {
             options.add("-Dringmq.bootIdFile=" + bootId);
         }
+        List<String> arguments = List.of("--config", config.toString());
         command.addAll(
-                JavaCommand.of(options, distribution.broker(), BROKER_MAIN, List.of("--config", config.toString())));
+                distribution.isPackage()
+                        ? distribution.packagedServer("broker", options, arguments)
+                        : JavaCommand.of(options, distribution.broker(), BROKER_MAIN, arguments));
         return command;
     }
 
@@ -204,8 +209,11 @@ public final class LocalCluster implements AutoCloseable {
         return daemon.name().equals(NAMESERVER) ? "nameserver ready" : "broker " + daemon.name() + " ready";
     }
 
-    /** Returns the JVM options of every broker. */
+    /** Returns the JVM options of every broker. A package adds its own. */
     public List<String> brokerJvmOptions() {
+        if (distribution.isPackage()) {
+            return List.of("-Xms" + spec.heap(), "-Xmx" + spec.heap(), compilerLevel());
+        }
         Stream<String> defaultOptions = Stream.of(
                 "-Xms" + spec.heap(),
                 "-Xmx" + spec.heap(),

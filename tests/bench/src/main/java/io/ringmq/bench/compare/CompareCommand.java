@@ -66,9 +66,16 @@ public final class CompareCommand implements Callable<Integer> {
     private @Nullable FlushMode flushB;
 
     @Option(
+            names = "--home-a",
+            paramLabel = "DIR",
+            description = "a built checkout or an unpacked package, whose brokers --a runs")
+    private @Nullable Path homeA;
+
+    @Option(
             names = "--home-b",
             paramLabel = "DIR",
-            description = "another checkout, built, whose brokers --b runs: a change against the commit before it")
+            description =
+                    "a built checkout or an unpacked package, whose brokers --b runs: a change against the commit before it")
     private @Nullable Path homeB;
 
     @Option(
@@ -133,6 +140,14 @@ public final class CompareCommand implements Callable<Integer> {
             })
     private int lightRate;
 
+    @Option(
+            names = "--equal-load",
+            description = {
+                "after the workload flow, offer both systems a half and four fifths of the slower one's rate,",
+                "and compare their delivery times"
+            })
+    private boolean equalLoad;
+
     @Option(names = "--warmup-pairs", defaultValue = "1", description = "unmeasured warm-up pairs (${DEFAULT-VALUE})")
     private int warmupPairs;
 
@@ -159,7 +174,7 @@ public final class CompareCommand implements Callable<Integer> {
         requireOneCluster();
         requireCounts();
         Recorder recorder = options.record();
-        try (SystemUnderTest systemA = shared() ? options.startShared(clientKindA) : options.start(a, clientKindA);
+        try (SystemUnderTest systemA = startA(clientKindA);
                 SystemUnderTest systemB = startB(systemA, clientKindB)) {
             recorder.accept(systemA.facts(recorder.run(), options.flush()));
             recorder.accept(systemB.facts(recorder.run(), flushOfB().label()));
@@ -190,6 +205,9 @@ public final class CompareCommand implements Callable<Integer> {
         if (pairs != null && options.isGiven("--max-pairs")) {
             throw new IllegalArgumentException("--pairs fixes the number of pairs; leave it or --max-pairs out");
         }
+        if (equalLoad && !workloads.contains(Workload.FLOW)) {
+            throw new IllegalArgumentException("--equal-load takes its rates from a flow; add --workload flow");
+        }
         if (maxPairs < 2 || lightRate < 0) {
             throw new IllegalArgumentException("name 2 or more for --max-pairs, and 0 or more for --light-rate");
         }
@@ -207,6 +225,10 @@ public final class CompareCommand implements Callable<Integer> {
         if (turnMs != 0 && !shared()) {
             throw new IllegalArgumentException("--turn-ms is for topics of one cluster: add --deduplication-b");
         }
+        if (homeA != null && (shared() || a != SystemKind.RINGMQ)) {
+            throw new IllegalArgumentException(
+                    "--home-a is a build of RingMQ with a cluster of its own: name ringmq for --a, and leave --deduplication-b and --one-cluster out");
+        }
         if (homeB != null && (shared() || a != SystemKind.RINGMQ || b != SystemKind.RINGMQ)) {
             throw new IllegalArgumentException(
                     "--home-b compares two builds of RingMQ, each with a cluster of its own: name"
@@ -216,6 +238,13 @@ public final class CompareCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--deduplication-b and --one-cluster compare topics of one cluster: name"
                     + " ringmq for --a and --b, and leave --flush-b out");
         }
+    }
+
+    private SystemUnderTest startA(LoadClientKind client) {
+        if (homeA != null) {
+            return options.startBuild(client, options.flushMode(), homeA, Map.of());
+        }
+        return shared() ? options.startShared(client) : options.start(a, client);
     }
 
     private SystemUnderTest startB(SystemUnderTest systemA, LoadClientKind client) {
@@ -266,15 +295,23 @@ public final class CompareCommand implements Callable<Integer> {
         LoadPlan plan = plan(workload);
         try (PairedComparison.Sides sides = duel.warm(workload, new PairedComparison.Plans(plan, plan), rounds, axis)) {
             if (workloads.contains(workload)) {
-                print(sides.alternate(workload.label(), rounds.warmupPairs(), rounds.pairs()), rounds.pairs());
+                List<Result> measured = sides.alternate(workload.label(), rounds.warmupPairs(), rounds.pairs());
+                print(measured, rounds.pairs());
+                if (workload == Workload.FLOW && equalLoad) {
+                    OfferedLoad.sharesOfSlower(measured).forEach(load -> compare(sides, load));
+                }
             }
             if (workload == Workload.FLOW && hasLightLoad()) {
-                System.out.println(LIGHT + ": the same clients at " + lightRate + " messages a second");
-                sides.pace(lightRate);
-                StoppingRule rule = rule(Metric.DELIVERY_P50_US);
-                print(sides.alternate(LIGHT, 0, rule), rule);
+                compare(sides, new OfferedLoad(LIGHT, lightRate));
             }
         }
+    }
+
+    private void compare(PairedComparison.Sides sides, OfferedLoad load) {
+        System.out.println(load.name() + ": the same clients at " + load.perSecond() + " messages a second");
+        sides.pace(load.perSecond());
+        StoppingRule rule = rule(Metric.DELIVERY_P50_US);
+        print(sides.alternate(load.name(), 0, rule), rule);
     }
 
     private PairedComparison.Rounds rounds(Workload workload) {

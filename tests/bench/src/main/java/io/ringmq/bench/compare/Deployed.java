@@ -28,9 +28,8 @@ final class Deployed {
         if (!WORKLOADS.containsAll(workloads)) {
             throw new IllegalArgumentException("--deployed has the workloads w1, w2, w3, w4, flow and latency");
         }
-        if (!EnumSet.of(LoadClientKind.STOCK, LoadClientKind.KAFKA, LoadClientKind.KAFKA_RECOMMENDED)
-                .containsAll(clients)) {
-            throw new IllegalArgumentException("--deployed measures with stock clients; name no other");
+        if (clients.contains(LoadClientKind.GRPC)) {
+            throw new IllegalArgumentException("--deployed cannot put gRPC's client into a zone; name stock or sdk");
         }
     }
 

@@ -54,7 +54,7 @@ final class MeasureOptions {
     @Option(
             names = "--deployed",
             description = {
-                "--flush sync and --secure, three zones 1 ms apart, stock clients in each zone, JSON bodies and workload flow;",
+                "--flush sync and --secure, three zones 1 ms apart, clients in each zone, JSON bodies and workload flow;",
                 "counts the bytes between zones. Needs root"
             })
     private boolean deployed;

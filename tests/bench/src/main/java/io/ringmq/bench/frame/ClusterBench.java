@@ -33,7 +33,12 @@ public abstract class ClusterBench implements Callable<Integer> {
      * data stay, and the processes end with this JVM.
      */
     protected final <T> T onCluster(ClusterSpec spec, Function<LocalCluster, T> measurement) {
-        try (LocalCluster cluster = LocalCluster.start(Ports.free(spec), brokers(), await)) {
+        return onCluster(spec, brokers(), measurement);
+    }
+
+    /** Measures such a cluster of any build. */
+    protected final <T> T onCluster(ClusterSpec spec, Distribution build, Function<LocalCluster, T> measurement) {
+        try (LocalCluster cluster = LocalCluster.start(Ports.free(spec), build, await)) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::killAll));
             cluster.awaitAllRegistered();
             T result = measurement.apply(cluster);

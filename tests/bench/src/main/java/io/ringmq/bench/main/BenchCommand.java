@@ -10,6 +10,7 @@ import io.ringmq.bench.failover.TransferBench;
 import io.ringmq.bench.micro.MicroCommand;
 import io.ringmq.bench.raw.RawCommand;
 import io.ringmq.bench.recovery.CatalogBench;
+import io.ringmq.bench.recovery.ColdStartBench;
 import io.ringmq.bench.recovery.FollowerDeadBench;
 import io.ringmq.bench.recovery.OldDataBench;
 import io.ringmq.bench.recovery.RestartBench;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
             FailoverBench.class,
             TransferBench.class,
             RestartBench.class,
+            ColdStartBench.class,
             FollowerDeadBench.class,
             OldDataBench.class,
             TimerBench.class,

@@ -63,7 +63,8 @@ public final class DeployedSection {
     private static String name(Results windows) {
         Result window = windows.first();
         return window.label("workload") + ", "
-                + Numbers.plain(window.value("sizeBytes").orElse(0)) + " B: " + window.label("system");
+                + Numbers.plain(window.value("sizeBytes").orElse(0)) + " B: " + window.label("system") + " ("
+                + window.label("client") + ")";
     }
 
     private static String range(Metric metric, Spread spread) {

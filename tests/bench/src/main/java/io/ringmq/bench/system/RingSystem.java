@@ -143,8 +143,8 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
     @Override
     public Map<String, String> facts() {
         Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("version", brokerJar());
-        facts.put("jvm", PeerSystem.jvmVersion());
+        facts.put("version", cluster.distribution().brokerVersion());
+        facts.put("jvm", cluster.distribution().isPackage() ? "that of the package" : PeerSystem.jvmVersion());
         facts.put("jvmOptions", String.join(" ", cluster.brokerJvmOptions()));
         facts.put("replication", "Raft, 3 nodes, rings: " + cluster.spec().rings());
         facts.put("acknowledgement", "written by a majority");
@@ -157,11 +157,6 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
             facts.put("security", "TLS for clients and between nodes; access control, a normal user");
         }
         return facts;
-    }
-
-    private String brokerJar() {
-        Path jar = Path.of(cluster.distribution().broker().split(":")[0]);
-        return jar.getFileName().toString().replace(".jar", "");
     }
 
     @Override

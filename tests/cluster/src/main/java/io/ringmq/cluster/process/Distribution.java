@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * The build's output: the class path of every module that is started as a process.
  *
- * @param home the root of the repository
+ * @param home the root of the repository, or of an unpacked package, which has only servers
  */
 public record Distribution(Path home) {
     private static final String HOME_PROPERTY = "ringmq.home";
@@ -34,6 +34,26 @@ public record Distribution(Path home) {
         return callerDir == null || home.equals(Path.of(callerDir))
                 ? script.toString()
                 : home.resolve(script).toString();
+    }
+
+    public boolean isPackage() {
+        return Files.exists(home.resolve("lib/broker.args"));
+    }
+
+    /** Returns the command that starts a server of a package, with the Java and the options that it ships. */
+    public List<String> packagedServer(String program, List<String> jvmOptions, List<String> arguments) {
+        String variable = program.equals("broker") ? "RINGMQ_JAVA_OPTS" : "RINGMQ_NAMESRV_JAVA_OPTS";
+        String options = String.join(" ", jvmOptions) + " " + System.getenv().getOrDefault(variable, "");
+        List<String> command = new ArrayList<>(List.of(
+                "env", variable + "=" + options, home.resolve("bin/ringmq").toString(), program));
+        command.addAll(arguments);
+        return command;
+    }
+
+    /** Returns the name of the broker's jar, such as {@code ringmq-broker-0.3.0}. */
+    public String brokerVersion() {
+        Path jar = isPackage() ? only(home.resolve("lib"), "ringmq-broker-\\d.*\\.jar") : jar(home.resolve("broker"));
+        return jar.getFileName().toString().replace(".jar", "");
     }
 
     public String broker() {
