@@ -128,8 +128,8 @@ final class BatchLane {
             }
             batch.add(waiting.removeFirst());
         }
-        batch.forEach(message -> waitingBytes -= message.sizeBytes());
         BatchRequest request = new BatchRequest(batch);
+        waitingBytes -= request.sizeBytes;
         inFlightRequests.started(request.sinceMs);
         return request;
     }
@@ -298,12 +298,14 @@ final class BatchLane {
     /** One request in flight, including its retries. */
     private final class BatchRequest implements BiFunction<List<MessageQueue>, Set<String>, MessageQueue> {
         private final long sinceMs = lanes.nowMs();
+        private final int sizeBytes;
         private List<PendingMessage> batch;
         private long deadlineMs;
         private @Nullable MessageQueue selectedQueue;
 
         BatchRequest(List<PendingMessage> batch) {
             this.batch = batch;
+            sizeBytes = batch.stream().mapToInt(PendingMessage::sizeBytes).sum();
         }
 
         void start() {
@@ -352,7 +354,7 @@ final class BatchLane {
                 return fixed;
             }
             releaseQueue();
-            MessageQueue queue = queueBalancer.acquire(queues, avoided);
+            MessageQueue queue = queueBalancer.acquire(queues, avoided, batch.size(), sizeBytes);
             selectedQueue = queue;
             return queue;
         }

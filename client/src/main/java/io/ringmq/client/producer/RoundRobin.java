@@ -86,13 +86,23 @@ final class RoundRobin {
 
     /**
      * Selects queues for the requests of one topic. It rotates among the brokers with the fewest requests in flight,
-     * and among the queues of each broker. Thread-safe.
+     * and among the queues of each broker. Small batches stay with a queue until they make up one large batch, because
+     * every queue that they reach costs each consumer group a pull. Single messages take the queues in turn.
+     * Thread-safe.
      */
     static final class LeastLoaded {
+        static final int STICKY_MESSAGES = 64;
+        static final int STICKY_BYTES = 64 << 10;
+
         private final RoundRobin rotation;
         private final Map<String, Integer> inFlightRequests = new HashMap<>();
+        /** The queue of each broker that has received less than a large batch in its turn. */
+        private final Map<String, Turn> turns = new HashMap<>();
+
         private @Nullable List<MessageQueue> known;
         private List<List<MessageQueue>> byBroker = List.of();
+
+        private record Turn(MessageQueue queue, int messages, int bytes) {}
 
         /** Creates an instance that uses the counters of a longer-lived rotation. */
         LeastLoaded(RoundRobin rotation) {
@@ -110,19 +120,33 @@ final class RoundRobin {
          * @param queues at least one queue
          * @param avoided the broker names to avoid if there is another
          */
-        synchronized MessageQueue acquire(List<MessageQueue> queues, Set<String> avoided) {
+        synchronized MessageQueue acquire(List<MessageQueue> queues, Set<String> avoided, int messages, int bytes) {
             if (known != queues) {
                 known = queues;
+                turns.clear();
                 byBroker = List.copyOf(queues.stream()
                         .collect(Collectors.groupingBy(
                                 MessageQueue::brokerName, TreeMap::new, Collectors.toUnmodifiableList()))
                         .values());
             }
             List<MessageQueue> broker = leastBusy(rotation.turn(queues.get(0).topic()), usable(avoided));
-            // Each broker has its own counter, because the load may give it only every fourth request, for example.
-            MessageQueue queue = broker.get(Math.floorMod(rotation.turn(broker.get(0)), broker.size()));
+            MessageQueue queue = queueOf(broker, messages, bytes);
             inFlightRequests.merge(queue.brokerName(), 1, Integer::sum);
             return queue;
+        }
+
+        private MessageQueue queueOf(List<MessageQueue> broker, int messages, int bytes) {
+            String name = broker.get(0).brokerName();
+            Turn turn = turns.remove(name);
+            if (turn == null) {
+                // Each broker has its own counter, because the load may give it only every fourth request, for example.
+                turn = new Turn(broker.get(Math.floorMod(rotation.turn(broker.get(0)), broker.size())), 0, 0);
+            }
+            turn = new Turn(turn.queue, turn.messages + messages, turn.bytes + bytes);
+            if (messages > 1 && turn.messages < STICKY_MESSAGES && turn.bytes < STICKY_BYTES) {
+                turns.put(name, turn);
+            }
+            return turn.queue;
         }
 
         synchronized void release(MessageQueue queue) {

@@ -40,7 +40,7 @@ class RoundRobinTest {
         Map<MessageQueue, Integer> inBatches = new HashMap<>();
         for (int i = 0; i < 40 * topics; i++) {
             alone.merge(rotation.next(queuesOf("T" + i % topics), Set.of()), 1, Integer::sum);
-            MessageQueue queue = spread.acquire(queuesOf("T" + i % topics), Set.of());
+            MessageQueue queue = spread.acquire(queuesOf("T" + i % topics), Set.of(), 1, 100);
             spread.release(queue);
             inBatches.merge(queue, 1, Integer::sum);
         }
