@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 /**
  * Decides how long a replica may delay work in order to do it in larger batches, as a network card moderates its
  * interrupts. There is a delay only while the ring is busy and the node's processors are saturated. Requests then wait
- * for a processor anyway, and larger batches shorten that wait. Thread-safe, except for {@link #applied}.
+ * for a processor anyway, and larger batches shorten that wait. Reads are delayed only if writes queue up too, because
+ * a ring that keeps up with its producers gains nothing from later deliveries. Thread-safe, except for {@link #applied}.
  */
 public final class Moderation {
     /** The period over which entries are counted. A decision expires after two periods without an entry. */
@@ -18,8 +19,15 @@ public final class Moderation {
 
     static final double HIGH_LOAD = 0.85;
 
-    /** A response of this size is worth its request. */
+    /** The delay of reads grows from 0 to the whole delay between these multiples of {@link Limits#minRecords}. */
+    private static final int LOW_QUEUEING = 3;
+
+    private static final int HIGH_QUEUEING = 6;
+
+    /** A response of this size, or with this many messages, is worth its request. */
     private static final int FULL_RESPONSE_BYTES = 64 << 10;
+
+    private static final int FULL_RESPONSE_MESSAGES = 16;
 
     private final Limits limits;
     private final ActiveRings activeRings;
@@ -30,6 +38,7 @@ public final class Moderation {
     private long records;
     private volatile long windowStartMs;
     private volatile int delayMs;
+    private volatile int readDelayMs;
     private volatile int rings;
 
     /**
@@ -71,15 +80,19 @@ public final class Moderation {
         int active = isActive ? activeRings.report(this, nowMs) : 0;
         boolean isBusy = isActive && records * active >= (long) entries * limits.minRecords;
         rings = active;
-        delayMs = isBusy && limits.maxDelayMs > 0 ? delayMsAt(cpuLoad.getAsDouble()) : 0;
+        delayMs = isBusy && limits.maxDelayMs > 0
+                ? share(limits.maxDelayMs, cpuLoad.getAsDouble(), LOW_LOAD, HIGH_LOAD)
+                : 0;
+        double queueing = (double) records * active / entries;
+        readDelayMs = share(delayMs, queueing, LOW_QUEUEING * limits.minRecords, HIGH_QUEUEING * limits.minRecords);
         windowStartMs = nowMs;
         entries = 0;
         records = 0;
     }
 
-    private int delayMsAt(double load) {
-        double share = (load - LOW_LOAD) / (HIGH_LOAD - LOW_LOAD);
-        return (int) Math.round(limits.maxDelayMs * Math.max(0, Math.min(1, share)));
+    /** Returns nothing of a delay up to a low value, all of it from a high value on, and a proportion in between. */
+    private static int share(int wholeMs, double value, double low, double high) {
+        return value >= high ? wholeMs : (int) Math.round(wholeMs * Math.max(0, (value - low) / (high - low)));
     }
 
     /** Returns the current delay, which is 0 unless the node is saturated. */
@@ -93,11 +106,11 @@ public final class Moderation {
     }
 
     /**
-     * Returns the pause between two small log entries: half of the time that the first took for each active ring, since
-     * the other rings use the processors meanwhile. It is at most half of the delay.
+     * Returns the pause between two small log entries: half of the time that the first took for each other active ring,
+     * since those rings use the processors meanwhile. It is at most half of the delay.
      */
     public long pauseMs(long entryNanos) {
-        return Math.min(delayMs(), TimeUnit.NANOSECONDS.toMillis(entryNanos * rings)) / 2;
+        return Math.min(delayMs(), TimeUnit.NANOSECONDS.toMillis(entryNanos * Math.max(0, rings - 1))) / 2;
     }
 
     /**
@@ -107,7 +120,7 @@ public final class Moderation {
      * @param holdMs how long the client is willing to wait
      */
     public long remainingMs(long startMs, long holdMs) {
-        return startMs + Math.min(holdMs, delayMs()) - uptimeMs.getAsLong();
+        return startMs + Math.min(holdMs, Math.min(readDelayMs, delayMs())) - uptimeMs.getAsLong();
     }
 
     /**
@@ -119,6 +132,6 @@ public final class Moderation {
             return 0;
         }
         int fitting = (Math.min(maxBytes, FULL_RESPONSE_BYTES) - bytes) / Math.max(1, bytes / messages);
-        return Math.max(0, Math.min(maxMessages - messages, fitting));
+        return Math.max(0, Math.min(Math.min(maxMessages, FULL_RESPONSE_MESSAGES) - messages, fitting));
     }
 }

@@ -51,7 +51,7 @@ class ModerationTest {
     }
 
     @Test
-    void ringsWithSmallEntriesAreBusyTogetherAndPauseLonger() {
+    void ringsWithSmallEntriesAreBusyTogetherAndPauseForEachOther() {
         Moderation other = moderation(30);
         for (int i = 0; i < 50; i++) {
             nowMs += 10;
@@ -59,7 +59,8 @@ class ModerationTest {
             moderation.applied(2);
         }
         assertEquals(30, moderation.delayMs());
-        assertEquals(8, moderation.pauseMs(8_000_000));
+        assertEquals(4, moderation.pauseMs(8_000_000));
+        assertEquals(15, moderation.pauseMs(5_000_000_000L), "at most half the delay");
 
         applyForOneWindow(moderation, 25, 2);
         applyForOneWindow(moderation, 25, 2);
@@ -86,25 +87,35 @@ class ModerationTest {
 
     @Test
     void aRequestWaitsNoLongerThanItsClientAllows() {
-        applyForOneWindow(moderation, 25, 10);
+        applyForOneWindow(moderation, 25, 30);
         assertEquals(20, moderation.remainingMs(nowMs - 10, 15_000));
         assertEquals(5, moderation.remainingMs(nowMs - 10, 15));
         assertEquals(0, moderation.remainingMs(nowMs, 0));
     }
 
     @Test
-    void thePauseBetweenEntriesFollowsTheirDurationUpToHalfTheDelay() {
+    void readsWaitOnlyAsFarAsWritesQueueUp() {
+        int[] recordsEach = {4, 12, 18, 24, 1_000, 10};
+        int[] delaysMs = {0, 0, 15, 30, 30, 0};
+        for (int i = 0; i < recordsEach.length; i++) {
+            applyForOneWindow(moderation, 25, recordsEach[i]);
+            assertEquals(30, moderation.delayMs());
+            assertEquals(delaysMs[i], moderation.remainingMs(nowMs, 15_000), recordsEach[i] + " records an entry");
+        }
+    }
+
+    @Test
+    void theOnlyActiveRingDoesNotPauseBetweenEntries() {
+        applyForOneWindow(moderation, 25, 30);
+        assertEquals(30, moderation.delayMs());
         assertEquals(0, moderation.pauseMs(8_000_000));
-        applyForOneWindow(moderation, 25, 10);
-        assertEquals(0, moderation.pauseMs(1_900_000));
-        assertEquals(4, moderation.pauseMs(8_000_000));
-        assertEquals(15, moderation.pauseMs(5_000_000_000L));
     }
 
     @Test
     void aResponseIsFullByCountOrBySize() {
-        assertEquals(28, Moderation.missing(4, 400, 32, 1 << 20));
-        assertEquals(0, Moderation.missing(32, 3_200, 32, 1 << 20));
+        assertEquals(12, Moderation.missing(4, 400, 32, 1 << 20));
+        assertEquals(4, Moderation.missing(4, 400, 8, 1 << 20));
+        assertEquals(0, Moderation.missing(16, 1_600, 32, 1 << 20));
         assertEquals(6, Moderation.missing(4, 400, 32, 1_000));
         assertEquals(2, Moderation.missing(2, 32 << 10, 32, 1 << 20));
         assertEquals(0, Moderation.missing(2, 1 << 20, 32, 4 << 20));
