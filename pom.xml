@@ -32,6 +32,7 @@
     <module>client/shaded</module>
     <module>raft/admin</module>
     <module>broker/console</module>
+    <module>broker/training</module>
     <module>tests/cluster</module>
     <module>tests/bench</module>
     <module>tests/bench/jmh</module>

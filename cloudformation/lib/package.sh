@@ -64,7 +64,7 @@ inspect_package() {
     glibc=$(gzip -dc <"$1" | LC_ALL=C grep -aoE 'GLIBC_2\.[0-9]+' | cut -d _ -f 2 | sort -t . -k 2,2n | tail -n 1) || true
   fi
   if [[ $glibc =~ ^([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] > ${NODE_GLIBC%.*} || BASH_REMATCH[2] > ${NODE_GLIBC#*.})); then
-    die "$2 needs glibc $glibc, and Amazon Linux 2023 has $NODE_GLIBC. The package has the Java that built it: build it with Temurin's JDK, or on Debian 12 or Amazon Linux 2023"
+    die "$2 needs glibc $glibc, and Amazon Linux 2023 has $NODE_GLIBC. Name Temurin's JDK in RINGMQ_RUNTIME_JDK, or build the package on Debian 12 or Amazon Linux 2023"
   fi
   # Such a package has no gRPC, which a new stack enables by default.
   [ "$exists" = true ] || grep -qE '^[^/]+/aws/lib/' "$work/members" || parameters[Grpc]=${parameters[Grpc]:-false}

@@ -2,7 +2,8 @@
 # Sourced by the launchers, from the root of the repository, after toolchain.sh.
 
 readonly RINGMQ_PRODUCT_MODULES="namesrv broker raft/admin client/cli backup/cli"
-readonly RINGMQ_RUN_MODULES="$RINGMQ_PRODUCT_MODULES tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
+readonly RINGMQ_PACKAGING_MODULES="$RINGMQ_PRODUCT_MODULES broker/training"
+readonly RINGMQ_RUN_MODULES="$RINGMQ_PACKAGING_MODULES tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
 readonly RINGMQ_STAMP="target/built.stamp"
 readonly RINGMQ_PRODUCT_STAMP="target/product.stamp"
 readonly RINGMQ_BUILD_LOG="target/build.log"
@@ -16,7 +17,7 @@ esac
 readonly RINGMQ_CALLER_DIR=${OLDPWD:-$PWD}
 
 # The options of all programs that take a path; tidy compares them with the programs.
-readonly RINGMQ_PATH_OPTIONS=" --check --config --data-dir --dir --document --file --home --home-b --key-file --results --tls-certificate --tls-key --tls-trusted "
+readonly RINGMQ_PATH_OPTIONS=" --check --config --data-dir --dir --document --file --home --home-a --home-b --key-file --results --tls-certificate --tls-key --tls-trusted "
 
 # set_words ARGS...: sets the array words to the arguments, with paths in options resolved against the user's working directory.
 set_words() {
@@ -63,10 +64,10 @@ ensure_built() {
   ensure_modules_built "$RINGMQ_RUN_MODULES" "$RINGMQ_STAMP"
 }
 
-# Builds only the modules that a package contains, without their tests, the benchmarks and the stock clients.
+# Builds only the modules that a package needs, without their tests, the benchmarks and the stock clients.
 ensure_product_built() {
   is_built "$RINGMQ_RUN_MODULES" "$RINGMQ_STAMP" ||
-    ensure_modules_built "$RINGMQ_PRODUCT_MODULES" "$RINGMQ_PRODUCT_STAMP" -Dmaven.test.skip=true
+    ensure_modules_built "$RINGMQ_PACKAGING_MODULES" "$RINGMQ_PRODUCT_STAMP" -Dmaven.test.skip=true
 }
 
 # ensure_modules_built MODULES STAMP [MAVEN_OPTION]: builds the modules if necessary. Concurrent builds wait for each other.

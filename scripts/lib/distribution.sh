@@ -7,12 +7,11 @@
 #   lib/             the jars of all programs, each once
 #   lib/PROGRAM.args how java is called for a program, one argument per line; @HOME@ stands for the directory of all this
 #   lib/MODULE.flags how much memory a server takes
+#   lib/broker.aot   on Java 25, the classes and method profiles of a broker
 #   lib/cli.jsa      in packages, the classes of the command line
 #   lib/native/      RocksDB's library
 
-# The JDK modules that the programs and their libraries use (according to jdeps), plus elliptic curve certificates and the diagnostic tools:
-# jcmd, JMX and agents. One library has an event class that needs java.desktop, but it is never called.
-readonly RINGMQ_JAVA_MODULES=java.base,java.instrument,java.logging,java.management,java.naming,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.net,jdk.unsupported
+. scripts/lib/runtime.sh
 
 # The release that this checkout makes.
 project_version() {
@@ -24,7 +23,7 @@ project_timestamp() {
   sed -n 's:.*<project.build.outputTimestamp>\(.*\)</project.build.outputTimestamp>.*:\1:p' pom.xml
 }
 
-# add_distribution ROOT: fills a directory as above.
+# add_distribution ROOT JDK: fills a directory as above, with a runtime made from that JDK.
 add_distribution() {
   local root=$1 tool="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m $RINGMQ_SERVER_OPTIONS"
   mkdir -p "$root/lib"
@@ -39,7 +38,10 @@ add_distribution() {
   cp scripts/lib/*.flags "$root/lib"
   add_notices "$root"
   add_native_library "$root"
-  add_runtime "$root"
+  add_runtime "$root" "$2"
+  # A JVM accepts an archive of classes only if the jars have the same modification times as when it was made.
+  touch -d "$(project_timestamp)" "$root"/lib/*.jar
+  add_broker_cache "$root"
 }
 
 # add_program ROOT PROGRAM MODULE MAIN_CLASS OPTIONS
@@ -81,34 +83,14 @@ add_native_library() {
   rm -rf "$classes"
 }
 
-# The runtime depends only on the JDK, so it is cached.
-add_runtime() {
-  local root=$1 made=$PWD/target/runtime wanted
-  mkdir -p target
-  wanted=$({ javac -version 2>&1; declare -f add_runtime; echo "$RINGMQ_JAVA_MODULES"; } | cksum)
-  (
-    flock 9
-    if [ "$wanted" != "$(cat "$made/wanted" 2>/dev/null)" ]; then
-      rm -rf "$made"
-      jlink --add-modules "$RINGMQ_JAVA_MODULES" --no-header-files --no-man-pages --output "$made"
-      # Archive the runtime's own classes, so that every program starts faster.
-      "$made/bin/java" -Xshare:dump >/dev/null
-      echo "$wanted" >"$made/wanted"
-    fi
-    cp -r "$made" "$root/runtime"
-    rm "$root/runtime/wanted"
-  ) 9>target/runtime.lock
-}
-
-# add_command_line_archive ROOT: shortens the start of every command. An archive is valid only for the paths and modification times of its
-# jars, so the paths are relative to ROOT and the times are those of the package. The archive is cached.
+# add_command_line_archive ROOT: shortens the start of every command. An archive is valid only for the paths of its jars, so the paths
+# are relative to ROOT. The archive is cached.
 add_command_line_archive() {
   local root=$1 made=$PWD/client/cli/target wanted path
   if [ ! -f "$made/classes.lst" ]; then
     echo "note: the command line of this package will be slower to start: the build has not listed its classes" >&2
     return 0
   fi
-  touch -d "$(project_timestamp)" "$root"/lib/*.jar
   path=$(sed -n '/^-cp$/{n;s|@HOME@|.|g;p}' "$root/lib/cli.args")
   wanted=$({ project_timestamp; cat "$made/classes.lst" target/runtime/wanted "$root/lib/cli.args" "$root"/lib/*.jar; } | cksum)
   (

@@ -41,6 +41,10 @@
     </dependency>
     <!-- These are started as processes, so they are not on the class path. They are listed only so that they are built first. -->
     <dependency>
+      <groupId>io.ringmq</groupId><artifactId>ringmq-training</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.ringmq</groupId><artifactId>ringmq-backup-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

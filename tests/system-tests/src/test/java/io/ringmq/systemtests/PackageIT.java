@@ -81,6 +81,8 @@ class PackageIT {
                 + "echo 'RINGMQ_JAVA_OPTS=-Xmx256m -XX:TieredStopAtLevel=1' >/etc/ringmq/ringmq.env\n" + START);
         String flags = machine.shell("ringmq jcmd BrokerMain VM.flags");
         assertTrue(flags.contains("-XX:MaxHeapSize=" + (256 << 20)), flags);
+        assertEquals(hasJava25(), flags.contains("-XX:+UseCompactObjectHeaders"), flags);
+        assertTheCacheFitsOrIsIgnored();
         send(100);
         assertReady(machine.shell(FROM_TARBALL));
         assertAdminToolHasBothNames();
@@ -100,6 +102,7 @@ class PackageIT {
         machine.shell("printf '%s\\n' embeddedNamesrvPort=9876 grpcPort=8081 >>/etc/ringmq/broker.properties");
         assertReady(machine.shell(START));
         machine.shell(TO_GRPC);
+        assertTheCacheFitsOrIsIgnored();
         assertThrows(IllegalStateException.class, () -> machine.shell("systemctl is-active ringmq-namesrv"));
         assertConsumed("after-a-removal");
         send(100);
@@ -153,6 +156,22 @@ class PackageIT {
 
     private static void assertReady(String printed) {
         assertTrue(printed.contains("ringmq-broker is ready"), printed);
+    }
+
+    private boolean hasJava25() {
+        return machine.shell("cat /opt/ringmq/runtime/release").contains("JAVA_VERSION=\"25");
+    }
+
+    private void assertTheCacheFitsOrIsIgnored() {
+        if (!hasJava25()) {
+            return;
+        }
+        assertTrue(machine.shell("ringmq jcmd BrokerMain VM.info").contains("CDS archive(s) mapped at"));
+        String version = machine.shell("ringmq version");
+        // With the first option, Java fails unless it can use the cache. The cache fits none of the others.
+        for (String option : List.of("-XX:AOTMode=on", "-XX:+UseZGC", "-Dcom.sun.management.jmxremote", "-Xshare:off")) {
+            assertEquals(version, machine.shell("RINGMQ_JAVA_OPTS=" + option + " ringmq broker --version 2>/dev/null"));
+        }
     }
 
     private void assertAdminToolHasBothNames() {

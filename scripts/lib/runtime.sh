@@ -1,0 +1,106 @@
+# shellcheck shell=bash
+# Sourced by distribution.sh: makes the Java runtime of packages and images. The build itself needs only a JDK 17.
+
+readonly RINGMQ_RUNTIME_RELEASE=25
+
+# The JDK modules that the programs and their libraries use (according to jdeps), plus elliptic curve certificates and the diagnostic tools:
+# jcmd, JMX and agents. One library has an event class that needs java.desktop, but it is never called.
+readonly RINGMQ_JAVA_MODULES=java.base,java.instrument,java.logging,java.management,java.naming,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.net,jdk.unsupported
+
+# The options that are built into the runtime. Netty, RocksDB and JRaft need the first two, or Java warns at every start.
+readonly RINGMQ_RUNTIME_OPTIONS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
+
+# java_release DIRECTORY: prints the feature release of a JDK or runtime, such as 25, or 0 if the directory has none.
+java_release() {
+  sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null | grep . || echo 0
+}
+
+# can_link DIRECTORY: succeeds for a JDK that can make a runtime. Some distributions leave out the modules that jlink needs.
+can_link() {
+  [ -x "$1/bin/jlink" ] && { [ -d "$1/jmods" ] || [[ $("$1/bin/jlink" -J-Duser.language=en --help 2>&1) == *"run-time image enabled"* ]]; }
+}
+
+# Prints the directory of the JDK that the runtime is made from.
+runtime_jdk() {
+  local jdk building
+  if [ -n "${RINGMQ_RUNTIME_JDK:-}" ]; then
+    jdk=$(from_caller "$RINGMQ_RUNTIME_JDK")
+    if [ "$(java_release "$jdk")" -lt 17 ] || ! can_link "$jdk"; then
+      echo "error: RINGMQ_RUNTIME_JDK=$jdk is not a JDK 17 or later with the modules for jlink; name one, such as Temurin's" >&2
+      return 1
+    fi
+    echo "$jdk"
+    return 0
+  fi
+  building=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+  for jdk in "$building" /usr/lib/jvm/* "${HOME:-}"/.sdkman/candidates/java/*; do
+    if [ "$(java_release "$jdk")" -eq "$RINGMQ_RUNTIME_RELEASE" ] && can_link "$jdk"; then
+      echo "$jdk"
+      return 0
+    fi
+  done
+  echo "note: there is no JDK $RINGMQ_RUNTIME_RELEASE in /usr/lib/jvm, so the runtime will be Java $(java_release "$building")." \
+    "For faster brokers, install one, or name its directory in RINGMQ_RUNTIME_JDK" >&2
+  echo "$building"
+}
+
+# add_runtime ROOT JDK: the runtime depends only on the JDK, so it is cached.
+add_runtime() {
+  local root=$1 jdk=$2 made=$PWD/target/runtime wanted options=()
+  [ "$(java_release "$jdk")" -lt "$RINGMQ_RUNTIME_RELEASE" ] || options=("--add-options=$RINGMQ_RUNTIME_OPTIONS")
+  mkdir -p target
+  wanted=$({ cat "$jdk/release"; declare -f add_runtime; echo "$jdk $RINGMQ_JAVA_MODULES $RINGMQ_RUNTIME_OPTIONS"; } | cksum)
+  (
+    flock 9
+    if [ "$wanted" != "$(cat "$made/wanted" 2>/dev/null)" ]; then
+      rm -rf "$made"
+      "$jdk/bin/jlink" --add-modules "$RINGMQ_JAVA_MODULES" ${options[@]+"${options[@]}"} --no-header-files --no-man-pages --output "$made"
+      # Archive the runtime's own classes, so that every program starts faster.
+      "$made/bin/java" -Xshare:dump >/dev/null
+      echo "$wanted" >"$made/wanted"
+    fi
+    cp -r "$made" "$root/runtime"
+    rm "$root/runtime/wanted"
+  ) 9>target/runtime.lock
+}
+
+# add_broker_cache ROOT: adds the ahead-of-time cache of a broker (JEP 483 and 515), which is kept until the jars or the runtime change.
+add_broker_cache() {
+  local root=$1 made=$PWD/target/training seconds=${RINGMQ_TRAINING_SECONDS:-20} wanted
+  if [[ ! $seconds =~ ^(0|[1-9][0-9]{0,3})$ ]]; then
+    echo "error: RINGMQ_TRAINING_SECONDS=$seconds is not a number of seconds from 0 to 9999" >&2
+    return 1
+  fi
+  [ "$seconds" -gt 0 ] && [ "$(java_release "$root/runtime")" -ge "$RINGMQ_RUNTIME_RELEASE" ] || return 0
+  wanted=$({ echo "$seconds"; project_timestamp; declare -f train_broker
+    cat target/runtime/wanted broker/training/target/ringmq-*[0-9].jar "$root"/lib/{broker.args,broker.flags,*.jar}; } | cksum)
+  (
+    flock 9
+    if [ "$wanted" != "$(cat "$made/wanted" 2>/dev/null)" ]; then
+      echo "training a broker for $seconds s, so that brokers start faster" >&2
+      rm -rf "$made"
+      mkdir -p "$made/ring"
+      if ! train_broker "$root" "$made" "$seconds" >"$made/log" 2>&1; then
+        tail -n 3 "$made/log" >&2
+        echo "error: the training run has failed; $made has its logs. RINGMQ_TRAINING_SECONDS=0 builds without it" >&2
+        exit 1
+      fi
+      rm -rf "$made/ring" "$made/recording"
+      echo "$wanted" >"$made/wanted"
+    fi
+    cp "$made/broker.aot" "$root/lib"
+  ) 9>target/training.lock
+  # Java reports a cache that does not fit, by default on standard output.
+  sed -i '1i -XX:AOTCache=@HOME@/lib/broker.aot\n-Xlog:aot*=off\n-Xlog:aot*=warning:stderr' "$root"/lib/{broker,dev}.args
+}
+
+# train_broker ROOT DIRECTORY SECONDS: writes DIRECTORY/broker.aot. It holds no machine code, which would depend on this machine's processor.
+train_broker() {
+  local root=$1 made=$2 words
+  unset JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
+  java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dcom.google.protobuf.use_unsafe_pre22_gencode \
+    -cp "$(command_line_path broker/training/target)" io.ringmq.training.TrainingMain "$root" "$made/ring" "$made/recording" "$3" || return 1
+  mapfile -t words <"$root/lib/broker.args"
+  "$root/runtime/bin/java" -Xmx512m -XX:AOTMode=create "-XX:AOTConfiguration=$made/recording" "-XX:AOTCache=$made/broker.aot" \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching "${words[@]//@HOME@/"$root"}"
+}
