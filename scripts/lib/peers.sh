@@ -24,7 +24,7 @@ ensure_peers() {
 ensure_peer_libraries() {
   local module="tests/bench/peers/$1"
   local stamp="$module/target/resolved.stamp"
-  [ "$stamp" -nt "$module/pom.xml" ] && return 0
+  [ "$stamp" -nt "$module/pom.xml" ] && [ -d "$module/target/lib" ] && return 0
   echo "getting the libraries of $1" >&2
   mvn -B -q -P peers -pl "$module" package >&2
   touch "$stamp"

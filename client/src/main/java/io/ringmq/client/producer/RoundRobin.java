@@ -104,6 +104,9 @@ final class RoundRobin {
 
         private record Turn(MessageQueue queue, int messages, int bytes) {}
 
+        /** The key of the counter of a broker's batches, which single messages in between must not advance. */
+        private record BatchesOf(MessageQueue firstQueue) {}
+
         /** Creates an instance that uses the counters of a longer-lived rotation. */
         LeastLoaded(RoundRobin rotation) {
             this.rotation = rotation;
@@ -136,15 +139,18 @@ final class RoundRobin {
         }
 
         private MessageQueue queueOf(List<MessageQueue> broker, int messages, int bytes) {
-            String name = broker.get(0).brokerName();
-            Turn turn = turns.remove(name);
+            // Each broker has its own counters, because the load may give it only every fourth request, for example.
+            MessageQueue first = broker.get(0);
+            if (messages == 1) {
+                return broker.get(Math.floorMod(rotation.turn(first), broker.size()));
+            }
+            Turn turn = turns.remove(first.brokerName());
             if (turn == null) {
-                // Each broker has its own counter, because the load may give it only every fourth request, for example.
-                turn = new Turn(broker.get(Math.floorMod(rotation.turn(broker.get(0)), broker.size())), 0, 0);
+                turn = new Turn(broker.get(Math.floorMod(rotation.turn(new BatchesOf(first)), broker.size())), 0, 0);
             }
             turn = new Turn(turn.queue, turn.messages + messages, turn.bytes + bytes);
-            if (messages > 1 && turn.messages < STICKY_MESSAGES && turn.bytes < STICKY_BYTES) {
-                turns.put(name, turn);
+            if (turn.messages < STICKY_MESSAGES && turn.bytes < STICKY_BYTES) {
+                turns.put(first.brokerName(), turn);
             }
             return turn.queue;
         }

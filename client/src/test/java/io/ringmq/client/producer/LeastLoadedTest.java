@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.ringmq.client.producer.RoundRobin.LeastLoaded;
 import io.ringmq.remoting.body.MessageQueue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -71,6 +73,17 @@ class LeastLoadedTest {
     void singleMessagesAndLargeBatchesTakeTheQueuesInTurn() {
         assertEquals(List.of(1, 1, 1), turnLengths(3, 1, 100));
         assertEquals(List.of(1, 1, 1), turnLengths(3, 512, 5_000));
+    }
+
+    @Test
+    void burstsOfSingleMessagesAndBatchesLoadAllQueuesEqually() {
+        Map<MessageQueue, Integer> messagesByQueue = new HashMap<>();
+        for (int burst = 0; burst < 48; burst++) {
+            for (int messages : List.of(1, 1, 16)) {
+                messagesByQueue.merge(spread.acquire(QUEUES, Set.of("b"), messages, 100), messages, Integer::sum);
+            }
+        }
+        assertEquals(1, Set.copyOf(messagesByQueue.values()).size(), messagesByQueue::toString);
     }
 
     @Test

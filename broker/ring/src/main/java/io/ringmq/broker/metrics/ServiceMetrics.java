@@ -91,7 +91,7 @@ public final class ServiceMetrics {
         samples.gauge(
                 "ringmq_batch_delay_seconds",
                 "How long responses to consumers may wait for more messages; 0 unless the node is saturated.",
-                moderation.delayMs() / 1e3);
+                moderation.readDelayMs() / 1e3);
         budgets(samples);
         ArchiveMetrics.collect(samples, archive);
         BackupMetrics.collect(samples, backup.status(), leads);

@@ -101,6 +101,11 @@ public final class Moderation {
         return decidedMs > 0 && uptimeMs.getAsLong() - windowStartMs < 2 * WINDOW_MS ? decidedMs : 0;
     }
 
+    /** Returns the part of the current delay for which reads may wait. */
+    public int readDelayMs() {
+        return Math.min(readDelayMs, delayMs());
+    }
+
     public boolean isSaturated() {
         return delayMs() > 0;
     }
@@ -120,7 +125,7 @@ public final class Moderation {
      * @param holdMs how long the client is willing to wait
      */
     public long remainingMs(long startMs, long holdMs) {
-        return startMs + Math.min(holdMs, Math.min(readDelayMs, delayMs())) - uptimeMs.getAsLong();
+        return startMs + Math.min(holdMs, readDelayMs()) - uptimeMs.getAsLong();
     }
 
     /**

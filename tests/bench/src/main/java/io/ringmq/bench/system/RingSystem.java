@@ -144,7 +144,7 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
     public Map<String, String> facts() {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("version", cluster.distribution().brokerVersion());
-        facts.put("jvm", cluster.distribution().isPackage() ? "that of the package" : PeerSystem.jvmVersion());
+        facts.put("jvm", cluster.distribution().packagedJava().orElseGet(PeerSystem::jvmVersion));
         facts.put("jvmOptions", String.join(" ", cluster.brokerJvmOptions()));
         facts.put("replication", "Raft, 3 nodes, rings: " + cluster.spec().rings());
         facts.put("acknowledgement", "written by a majority");

@@ -1,12 +1,15 @@
 package io.ringmq.cluster.process;
 
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +51,20 @@ public record Distribution(Path home) {
                 "env", variable + "=" + options, home.resolve("bin/ringmq").toString(), program));
         command.addAll(arguments);
         return command;
+    }
+
+    /** Describes the Java of a package; empty for a checkout. */
+    public Optional<String> packagedJava() {
+        if (!isPackage()) {
+            return Optional.empty();
+        }
+        Properties release = new Properties();
+        try (Reader file = Files.newBufferedReader(home.resolve("runtime/release"))) {
+            release.load(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Optional.of("Java " + release.getProperty("JAVA_VERSION", "").replace("\"", "") + " of the package");
     }
 
     /** Returns the name of the broker's jar, such as {@code ringmq-broker-0.3.0}. */

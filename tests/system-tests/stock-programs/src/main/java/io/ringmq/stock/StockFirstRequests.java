@@ -33,7 +33,7 @@ import org.apache.rocketmq.tools.command.CommandUtil;
  *
  * <p>Options: {@code namesrv}; {@code cluster}, its name; {@code applications} (35); {@code seconds} (20).
  *
- * <p>Events: {@code failed} with the topic as id, for each failed creation or synchronous send; {@code summary} with
+ * <p>Events: {@code failed} with the topic as id, for each failed creation or send; {@code summary} with
  * sent, popped and slowestMs, the longest synchronous send; {@code done}.
  */
 final class StockFirstRequests {
@@ -140,6 +140,7 @@ final class StockFirstRequests {
 
             @Override
             public void onException(Throwable failure) {
+                Producers.emitFailure(events, topic, failure);
                 completed.release();
             }
         };
