@@ -95,9 +95,9 @@ replace_authorities() {
   fi
 }
 
-# add_broker_cache ROOT: adds the ahead-of-time cache of a broker (JEP 483 and 515), which is kept until the jars or the runtime change.
+# add_broker_cache ROOT: adds the ahead-of-time cache of a broker (JEP 483), which is kept until the jars or the runtime change.
 add_broker_cache() {
-  local root=$1 made=$PWD/target/training seconds=${RINGMQ_TRAINING_SECONDS:-20} wanted program
+  local root=$1 made=$PWD/target/training seconds=${RINGMQ_TRAINING_SECONDS:-6} wanted program
   if [[ ! $seconds =~ ^(0|[1-9][0-9]{0,3})$ ]]; then
     echo "error: RINGMQ_TRAINING_SECONDS=$seconds is not a number of seconds from 0 to 9999" >&2
     return 1
@@ -108,7 +108,7 @@ add_broker_cache() {
   (
     flock 9
     if [ "$wanted" != "$(cat "$made/wanted" 2>/dev/null)" ]; then
-      echo "training a broker for $seconds s, so that brokers start faster" >&2
+      echo "running a ring once, to record which classes a broker loads" >&2
       rm -rf "$made"
       mkdir -p "$made/ring"
       if ! train_broker "$root" "$made" "$seconds" >"$made/log" 2>&1; then

@@ -72,8 +72,8 @@ final class GrpcClients {
 
     static void addTo(Traffic traffic, Target target, Clock clock) throws IOException {
         GrpcClients clients = new GrpcClients(target, clock);
-        traffic.heavy("gRPC sends", 4, clients::send);
-        traffic.heavy("gRPC receives", 1, clients::receive);
+        traffic.add("gRPC sends", clients::send);
+        traffic.add("gRPC receives", clients::receive);
     }
 
     private void send() throws IOException {

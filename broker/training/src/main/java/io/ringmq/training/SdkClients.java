@@ -56,7 +56,7 @@ final class SdkClients {
         }
         admin.groups().create(GrpcClients.GROUP);
         admin.tables().create(TABLE);
-        traffic.light("admin", () -> admin.topics().describe(EVENTS));
+        traffic.add("admin", () -> admin.topics().describe(EVENTS));
     }
 
     private void addProducers() {
@@ -65,9 +65,9 @@ final class SdkClients {
                 .tls(target.tls())
                 .credentials(target.user())
                 .build();
-        traffic.heavy("batches", 8, () -> producer.send(message(EVENTS)));
-        traffic.light("ordered", () -> producer.send(message(JOBS).withOrderingKey(key())));
-        traffic.light("timed", () -> producer.send(message(JOBS).withDelay(Duration.ofSeconds(1))));
+        traffic.add("batches", () -> producer.sendBatch(List.of(message(EVENTS), message(EVENTS))));
+        traffic.add("ordered", () -> producer.send(message(JOBS).withOrderingKey(key())));
+        traffic.add("timed", () -> producer.send(message(JOBS).withDelay(Duration.ofSeconds(1))));
         TransactionalProducer transactions = TransactionalProducer.builder()
                 .nameservers(target.nameserver())
                 .tls(target.tls())
@@ -75,7 +75,7 @@ final class SdkClients {
                 .group("transactions")
                 .checker(message -> Decision.COMMIT)
                 .build();
-        traffic.light("transactions", () -> transactions.begin(message(JOBS)).commit());
+        traffic.add("transactions", () -> transactions.begin(message(JOBS)).commit());
     }
 
     private void addConsumers() {
@@ -90,7 +90,7 @@ final class SdkClients {
                 .group("pops")
                 .subscribe(JOBS, "*")
                 .open();
-        traffic.light("pops", () -> {
+        traffic.add("pops", () -> {
             List<Delivery> deliveries = consumer.receive(16, TIMEOUT, Duration.ofSeconds(1));
             if (deliveries.isEmpty()) {
                 throw new IllegalStateException("no message has arrived");
@@ -115,7 +115,7 @@ final class SdkClients {
                 .credentials(target.user())
                 .open()
                 .table(TABLE);
-        traffic.light("table", () -> {
+        traffic.add("table", () -> {
             String key = key();
             table.put(key, "paid");
             var unused = table.get(key).orElseThrow();

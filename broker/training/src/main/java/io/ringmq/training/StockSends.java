@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends as RocketMQ's producers do, one message a request with a JSON header. As a follower, the node forwards them. */
 final class StockSends {
-    private static final int THREADS = 16;
     private static final int TIMEOUT_MS = 3_000;
     private static final byte[] BODY = Target.BODY.getBytes(StandardCharsets.UTF_8);
 
@@ -41,11 +40,8 @@ final class StockSends {
 
     static void addTo(Traffic traffic, Target target, Clock clock) {
         StockSends sends = new StockSends(target, clock);
-        traffic.heavy("sends", THREADS, sends.step(null));
-        traffic.heavy(
-                "sends with TLS",
-                THREADS,
-                sends.step(new ClientTls(TlsFiles.read(null, null, target.authority()), true)));
+        traffic.add("sends", sends.step(null));
+        traffic.add("sends with TLS", sends.step(new ClientTls(TlsFiles.read(null, null, target.authority()), true)));
     }
 
     private Traffic.Step step(@Nullable ClientTls tls) {

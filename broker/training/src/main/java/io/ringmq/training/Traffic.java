@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The kinds of traffic of a training run. Each is a step that some threads repeat. */
+/** The kinds of traffic of a training run. Each is a step that a thread repeats. */
 final class Traffic {
     /** How much longer a phase may take on a busy machine, until every kind has succeeded. */
     private static final Duration GRACE = Duration.ofMinutes(2);
 
-    private static final long PAUSE_AFTER_FAILURE_MS = 100;
+    private static final long PAUSE_MS = 20;
 
     private final List<Kind> kinds = new ArrayList<>();
 
@@ -23,16 +23,10 @@ final class Traffic {
         void run() throws Exception;
     }
 
-    private record Kind(String name, int threads, long pauseMs, Step step) {}
+    private record Kind(String name, Step step) {}
 
-    /** Adds a usual kind of traffic, which runs as fast as the ring allows. */
-    void heavy(String name, int threads, Step step) {
-        kinds.add(new Kind(name, threads, 0, step));
-    }
-
-    /** Adds a kind that should be loaded and profiled without dominating the profiles of shared code. */
-    void light(String name, Step step) {
-        kinds.add(new Kind(name, 1, 20, step));
+    void add(String name, Step step) {
+        kinds.add(new Kind(name, step));
     }
 
     /**
@@ -42,12 +36,9 @@ final class Traffic {
      */
     void run(Duration length) throws IOException, InterruptedException {
         Phase phase = new Phase();
-        List<Thread> threads = new ArrayList<>();
-        for (Kind kind : kinds) {
-            for (int i = 0; i < kind.threads; i++) {
-                threads.add(new Thread(() -> phase.repeat(kind), kind.name));
-            }
-        }
+        List<Thread> threads = kinds.stream()
+                .map(kind -> new Thread(() -> phase.repeat(kind), kind.name))
+                .toList();
         threads.forEach(Thread::start);
         var unused = phase.ended.await(length.toMillis(), TimeUnit.MILLISECONDS);
         boolean isComplete = phase.unproven.await(GRACE.toMillis(), TimeUnit.MILLISECONDS);
@@ -70,26 +61,24 @@ final class Traffic {
 
         void repeat(Kind kind) {
             try {
-                long pauseMs = 0;
-                while (!ended.await(pauseMs, TimeUnit.MILLISECONDS)) {
-                    pauseMs = succeeds(kind) ? kind.pauseMs : PAUSE_AFTER_FAILURE_MS;
+                while (!ended.await(PAUSE_MS, TimeUnit.MILLISECONDS)) {
+                    attempt(kind);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
 
-        private boolean succeeds(Kind kind) {
+        private void attempt(Kind kind) {
             try {
                 kind.step.run();
             } catch (Exception e) {
                 failures.put(kind.name, e);
-                return false;
+                return;
             }
             if (successes.merge(kind.name, 1, Integer::sum) == 1) {
                 unproven.countDown();
             }
-            return true;
         }
     }
 }

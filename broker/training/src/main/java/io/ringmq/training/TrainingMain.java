@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 
-/** Runs a ring of an installation under every kind of traffic, while the JVM of one node records what it executes. */
+/** Runs a ring of an installation under every kind of traffic, while the JVM of one node records the classes that it loads. */
 public final class TrainingMain {
     private TrainingMain() {}
 
@@ -32,9 +32,9 @@ public final class TrainingMain {
         SdkClients.addTo(traffic, target);
         StockSends.addTo(traffic, target, clock);
         GrpcClients.addTo(traffic, target, clock);
-        traffic.run(length.dividedBy(4));
+        traffic.run(length.dividedBy(2));
         ring.lead(true);
-        traffic.run(length.multipliedBy(3).dividedBy(4));
+        traffic.run(length.dividedBy(2));
         ring.stop();
     }
 }

@@ -18,6 +18,10 @@ final class TrainingRing {
     /** An unusual loopback address, on which the chosen ports stay free. */
     private static final String HOST = "127.83.0.1";
 
+    /** Method profiles are left out, because they make warm code slower (docs/adr/0021). */
+    private static final List<String> RECORD =
+            List.of("-XX:AOTMode=record", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining");
+
     private static final int NODES = 3;
     private static final int TIMEOUT_SECONDS = 120;
     private static final int TRANSFER_ATTEMPTS = 20;
@@ -63,9 +67,11 @@ final class TrainingRing {
         // All nodes share the certificate and the secrets of the first.
         require("cli", "cluster", "init", "--dir", "cluster", "--nodes", HOST + ",127.83.0.2,127.83.0.3");
         for (int node = 0; node < NODES; node++) {
-            List<String> options = node == 0
-                    ? List.of("-Xmx512m", "-XX:AOTMode=record", "-XX:AOTConfiguration=" + recording.toAbsolutePath())
-                    : List.of("-Xmx512m", "-XX:TieredStopAtLevel=1");
+            List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
+            if (node == 0) {
+                options.addAll(RECORD);
+                options.add("-XX:AOTConfiguration=" + recording.toAbsolutePath());
+            }
             nodes.add(start("broker", "n" + node, options, settings(node)));
         }
         Target target = new Target(
