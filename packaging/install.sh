@@ -69,6 +69,7 @@ install_here() {
   if [ "$here" != "$HOME_DIR" ]; then
     refuse_debian_package "upgrade it with apt install ./ringmq_VERSION_ARCH.deb, or remove it first: apt remove ringmq"
     check_machine
+    check_java_options
     copy_program
   fi
   set_up
@@ -175,6 +176,21 @@ $missing"
 }
 
 # The old program stays intact until the new one is copied, and no service runs while they are swapped.
+# A newer Java may refuse options that the installed one accepts, and the services would then not start again.
+check_java_options() {
+  options=$(sed -n 's/^ *\(RINGMQ_JAVA_OPTS\|RINGMQ_NAMESRV_JAVA_OPTS\|JDK_JAVA_OPTIONS\|JAVA_TOOL_OPTIONS\)=//p' "$SETTINGS/ringmq.env" 2>/dev/null |
+    tr -d "\"'" | tr -s '[:blank:]' '\n' | grep '^-XX:') || return 0
+  while read -r option; do
+    # Each is tried alone, and only for its name: the running node may hold the memory and the files that they ask for.
+    case $("$here/runtime/bin/java" -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions "$option" -XX:+NoSuchOption 2>&1) in
+      *"Unrecognized VM option 'NoSuchOption'"*) ;;
+      *"Unrecognized VM option"*) fail "the Java of this release has no option $option; remove it from $SETTINGS/ringmq.env. Nothing was changed" ;;
+    esac
+  done <<END
+$options
+END
+}
+
 copy_program() {
   rm -rf "$HOME_DIR.new" "$HOME_DIR.old"
   mkdir -p "$HOME_DIR.new"

@@ -84,6 +84,7 @@ class PackageIT {
         assertEquals(hasJava25(), flags.contains("-XX:+UseCompactObjectHeaders"), flags);
         assertTheCacheFitsOrIsIgnored();
         send(100);
+        assertAnUnknownOptionStopsTheUpgradeAndNotTheNode();
         assertReady(machine.shell(FROM_TARBALL));
         assertAdminToolHasBothNames();
         machine.reboot();
@@ -158,6 +159,16 @@ class PackageIT {
         assertTrue(printed.contains("ringmq-broker is ready"), printed);
     }
 
+    private void assertAnUnknownOptionStopsTheUpgradeAndNotTheNode() {
+        String mainPid = "systemctl show -p MainPID ringmq-broker";
+        String before = machine.shell(mainPid);
+        machine.shell("echo 'JDK_JAVA_OPTIONS=\"-Xss1m -XX:+UseConcMarkSweepGC\"' >>/etc/ringmq/ringmq.env");
+        String printed = machine.shell(FROM_TARBALL + " || true");
+        assertTrue(printed.contains("has no option -XX:+UseConcMarkSweepGC"), printed);
+        assertEquals(before, machine.shell(mainPid));
+        machine.shell("sed -i /JDK_JAVA_OPTIONS/d /etc/ringmq/ringmq.env");
+    }
+
     private boolean hasJava25() {
         return machine.shell("cat /opt/ringmq/runtime/release").contains("JAVA_VERSION=\"25");
     }
@@ -169,7 +180,8 @@ class PackageIT {
         assertTrue(machine.shell("ringmq jcmd BrokerMain VM.info").contains("CDS archive(s) mapped at"));
         String version = machine.shell("ringmq version");
         // With the first option, Java fails unless it can use the cache. The cache fits none of the others.
-        for (String option : List.of("-XX:AOTMode=on", "-XX:+UseZGC", "-Dcom.sun.management.jmxremote", "-Xshare:off")) {
+        for (String option :
+                List.of("-XX:AOTMode=on", "-XX:+UseZGC", "-Dcom.sun.management.jmxremote", "-Xshare:off")) {
             assertEquals(version, machine.shell("RINGMQ_JAVA_OPTS=" + option + " ringmq broker --version 2>/dev/null"));
         }
     }
