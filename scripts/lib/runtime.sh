@@ -11,8 +11,8 @@ readonly RINGMQ_JAVA_MODULES=java.base,java.instrument,java.logging,java.managem
 readonly RINGMQ_RUNTIME_OPTIONS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
 
 # The options of a program that has the broker's cache. A cache that is relocated takes private memory instead of page cache.
-# Java reports a cache that does not fit, by default on standard output.
-readonly RINGMQ_CACHE_OPTIONS="-XX:AOTCache=@HOME@/lib/broker.aot -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Xlog:aot*=off -Xlog:aot*=warning:stderr"
+# A damaged cache crashes a JVM that does not verify it. Java reports a cache that does not fit, by default on standard output.
+readonly RINGMQ_CACHE_OPTIONS="-XX:AOTCache=@HOME@/lib/broker.aot -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:+VerifySharedSpaces -Xlog:aot*=off -Xlog:aot*=warning:stderr"
 
 # java_version DIRECTORY: prints the version of a JDK or runtime, such as 25.0.3, or 0 if the directory has none.
 java_version() {
