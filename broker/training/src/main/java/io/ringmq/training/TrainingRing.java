@@ -1,5 +1,8 @@
 package io.ringmq.training;
 
+import java.util.Objects;
+import java.util.EnumMap;
+import java.util.Map;
 import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +32,7 @@ final class TrainingRing {
     private final Path home;
     private final Path dir;
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
-    private final List<Integer> ports = freePorts(NODES * Port.values().length);
+    private final Map<Port, List<Integer>> ports = freePorts();
 
     private enum Port {
         RAFT,
@@ -44,13 +47,19 @@ final class TrainingRing {
         this.dir = dir.toAbsolutePath();
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
+    /** Returns a port of each kind for each node. All are held until the last is chosen, so that they differ. */
+    private static Map<Port, List<Integer>> freePorts() throws IOException {
+        Map<Port, List<Integer>> chosen = new EnumMap<>(Port.class);
         List<ServerSocket> sockets = new ArrayList<>();
         try {
-            while (sockets.size() < count) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
+            for (Port kind : Port.values()) {
+                for (int node = 0; node < NODES; node++) {
+                    ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST));
+                    sockets.add(socket);
+                    chosen.computeIfAbsent(kind, any -> new ArrayList<>()).add(socket.getLocalPort());
+                }
             }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+            return chosen;
         } finally {
             for (ServerSocket socket : sockets) {
                 socket.close();
@@ -59,7 +68,7 @@ final class TrainingRing {
     }
 
     private int port(int node, Port kind) {
-        return ports.get(node * Port.values().length + kind.ordinal());
+        return Objects.requireNonNull(ports.get(kind)).get(node);
     }
 
     /** Starts the nodes, and waits until the recorded node follows a leader. */

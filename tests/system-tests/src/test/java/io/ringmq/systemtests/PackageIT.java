@@ -179,6 +179,9 @@ class PackageIT {
         }
         assertTrue(machine.shell("ringmq jcmd BrokerMain VM.info").contains("CDS archive(s) mapped at"));
         String version = machine.shell("ringmq version");
+        machine.shell("cp -a /opt/ringmq /root/damaged; cd /root/damaged;"
+                + " dd if=/dev/zero of=lib/broker.aot bs=1M seek=20 count=1 conv=notrunc; bin/ringmq broker --version;"
+                + " rm -r /root/damaged");
         // With the first option, Java fails unless it can use the cache. The cache fits none of the others.
         for (String option :
                 List.of("-XX:AOTMode=on", "-XX:+UseZGC", "-Dcom.sun.management.jmxremote", "-Xshare:off")) {

@@ -1,5 +1,6 @@
 package io.ringmq.tidy;
 
+import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -123,7 +124,7 @@ class ArchitectureTest {
                 "an operation takes a Call and throws a RefusedException; parse and respond in a class named *Wire or *Handler");
     }
 
-    private static ArchRule arrows() {
+    private static LayeredArchitecture modules() {
         return layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("remoting")
@@ -150,6 +151,16 @@ class ArchitectureTest {
                 .definedBy("io.ringmq.admin..")
                 .layer("console")
                 .definedBy("io.ringmq.console..")
+                .layer("backup-cli")
+                .definedBy("io.ringmq.backupcli..")
+                .layer("training")
+                .definedBy("io.ringmq.training..");
+    }
+
+    private static ArchRule arrows() {
+        return modules()
+                .whereLayer("training")
+                .mayOnlyAccessLayers("client", "remoting")
                 .whereLayer("console")
                 .mayOnlyAccessLayers("server", "raft-admin", "remoting")
                 .whereLayer("remoting")
@@ -158,14 +169,8 @@ class ArchitectureTest {
                 .mayNotAccessAnyLayer()
                 .whereLayer("raft")
                 .mayOnlyAccessLayers("store")
-                .layer("backup-cli")
-                .definedBy("io.ringmq.backupcli..")
                 .whereLayer("backup-cli")
                 .mayNotBeAccessedByAnyLayer()
-                .layer("training")
-                .definedBy("io.ringmq.training..")
-                .whereLayer("training")
-                .mayOnlyAccessLayers("client", "remoting")
                 .whereLayer("backup")
                 .mayOnlyAccessLayers("raft", "store")
                 .whereLayer("server")
