@@ -1,8 +1,5 @@
 package io.ringmq.training;
 
-import java.util.Objects;
-import java.util.EnumMap;
-import java.util.Map;
 import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,7 +7,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
