@@ -10,7 +10,7 @@ classes_of() {
   case "$1" in
     upgrades) echo UpgradeIT StoreUpgradeIT ;;
     backup) echo BackupIT BackupFaultsIT RestoreRateIT SecondSiteIT S3StoresIT ArchiveIT ArchiveDrainIT ;;
-    migration) echo MigrationIT LargeMigrationIT BesideApacheIT ;;
+    migration) echo MigrationIT LargeMigrationIT BesideApacheIT SdkInteropIT ;;
     matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT ;;
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;

@@ -61,6 +61,7 @@ final class SdkClients {
 
     private void addProducers() {
         Producer producer = Producer.builder()
+                .compressInTransit(true)
                 .nameservers(target.nameserver())
                 .tls(target.tls())
                 .credentials(target.user())

@@ -69,6 +69,7 @@ final class MessageSender {
     private final Clock clock;
     private final CircuitBreaker breaker;
     private final ThrottledTopics throttled;
+    private final boolean compressesInTransit;
 
     /** The unreachable rings, for messages that must be stored in only one ring. */
     private final UnreachableRings unreachable = new UnreachableRings(this::probe);
@@ -95,10 +96,11 @@ final class MessageSender {
 
     /** Creates a sender without a circuit breaker. */
     MessageSender(String group, LeaderCalls calls, Clock clock) {
-        this(group, calls, clock, new CircuitBreaker(CircuitBreakerLimits.off()));
+        this(group, calls, clock, new CircuitBreaker(CircuitBreakerLimits.off()), false);
     }
 
-    MessageSender(String group, LeaderCalls calls, Clock clock, CircuitBreaker breaker) {
+    MessageSender(String group, LeaderCalls calls, Clock clock, CircuitBreaker breaker, boolean compressesInTransit) {
+        this.compressesInTransit = compressesInTransit;
         this.group = group;
         this.calls = calls;
         throttled = new ThrottledTopics(calls::nowMs);
@@ -174,7 +176,7 @@ final class MessageSender {
             AttemptHook hook) {
         QueueAttempts attempts =
                 new QueueAttempts(
-                        queue -> hook.decorate(message.request(group, queue, clock.millis(), reconsumeTimes)),
+                        queue -> hook.decorate(request(message, queue, reconsumeTimes)),
                         (queues, avoided) -> message.queue(choice.apply(queues, avoided), queues),
                         attempt -> {
                             throttled.record(message.topic(), attempt.answer());
@@ -195,6 +197,11 @@ final class MessageSender {
                     return receipt(message, attempts.queue(), response);
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asClientException(message, failure)));
+    }
+
+    private Command request(OutgoingMessage message, MessageQueue queue, int reconsumeTimes) {
+        Command request = message.request(group, queue, clock.millis(), reconsumeTimes);
+        return compressesInTransit ? request.compressible() : request;
     }
 
     ThrottledTopics throttled() {
@@ -223,7 +230,7 @@ final class MessageSender {
             String learned = calls.routes().learnedLeader(queue.brokerName());
             String address =
                     learned == null ? routing.replicasOf(queue.brokerName()).get(0) : learned;
-            network.sendOneway(address, message.request(group, queue, clock.millis(), 0));
+            network.sendOneway(address, request(message, queue, 0));
         });
     }
 

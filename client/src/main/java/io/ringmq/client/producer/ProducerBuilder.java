@@ -41,6 +41,7 @@ public final class ProducerBuilder {
     private long bufferedBytes = DEFAULT_BUFFERED_BYTES;
     private CircuitBreakerLimits circuitBreaker = CircuitBreakerLimits.defaults();
     private boolean idempotent;
+    private boolean compressInTransit;
 
     ProducerBuilder() {}
 
@@ -141,6 +142,16 @@ public final class ProducerBuilder {
     }
 
     /**
+     * Sets whether each request, usually a batch, is compressed as a whole on its way to the broker. That also shrinks
+     * small messages, and consumers are not affected. The default is false. Requests to Apache's brokers and to releases
+     * before 0.4.0 stay uncompressed.
+     */
+    public ProducerBuilder compressInTransit(boolean enabled) {
+        compressInTransit = enabled;
+        return this;
+    }
+
+    /**
      * Limits the size of an automatic batch. A message above the byte limit is sent on its own. {@link #build} rejects
      * values that are out of range.
      *
@@ -229,7 +240,7 @@ public final class ProducerBuilder {
         return new Producer(
                 settings,
                 network,
-                new MessageSender(group, network.calls(), clock, new CircuitBreaker(circuitBreaker)),
+                new MessageSender(group, network.calls(), clock, new CircuitBreaker(circuitBreaker), compressInTransit),
                 client.messageIds()::next,
                 new RoundRobin(client.runtime().random().nextInt()),
                 client.interceptors());

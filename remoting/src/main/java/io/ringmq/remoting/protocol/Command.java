@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param code a {@link RequestCode}, or a {@link ResponseCode} in a response
  * @param version the sender's release, as its ordinal in the protocol's list of versions
  * @param opaque the id that correlates a response with its request within one connection; the transport assigns it
- * @param flags bit 0: response; bit 1: oneway, no response expected
+ * @param flags bit 0: response; bit 1: oneway, no response expected; bit 24: the body is compressed, between RingMQ's
+ *     peers only; bit 25: the body may be compressed, which is never sent
  * @param remark a human-readable text, in responses
  * @param fields the header fields; read-only by convention
  * @param body the bytes between position and limit; read-only by convention, and empty if there is no body. Code that
@@ -40,6 +41,8 @@ public record Command(
 
     private static final int FLAG_RESPONSE = 1;
     private static final int FLAG_ONEWAY = 2;
+    private static final int FLAG_COMPRESSED = 1 << 24;
+    private static final int FLAG_COMPRESSIBLE = 1 << 25;
 
     public Command {
         Objects.requireNonNull(language, "language");
@@ -91,6 +94,28 @@ public record Command(
     /** Returns a copy of this request that expects a response. */
     public Command answered() {
         return withFlags(flags & ~FLAG_ONEWAY);
+    }
+
+    /** Returns a copy of this request whose body the transport compresses, if the server accepts that. */
+    public Command compressible() {
+        return withFlags(flags | FLAG_COMPRESSIBLE);
+    }
+
+    public boolean isCompressible() {
+        return (flags & FLAG_COMPRESSIBLE) != 0;
+    }
+
+    public boolean isCompressed() {
+        return (flags & FLAG_COMPRESSED) != 0;
+    }
+
+    public Command withCompressedBody(ByteBuffer compressed) {
+        return withBody(compressed).withFlags((flags & ~FLAG_COMPRESSIBLE) | FLAG_COMPRESSED);
+    }
+
+    /** Returns a copy with a body that is not compressed, and that the transport leaves as it is. */
+    public Command withPlainBody(ByteBuffer plain) {
+        return withBody(plain).withFlags(flags & ~(FLAG_COMPRESSED | FLAG_COMPRESSIBLE));
     }
 
     public Command withOpaque(int newOpaque) {

@@ -50,6 +50,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     private final Inbox inbox;
     private final LongPollMemory longPolls;
     private final Outbox outbox;
+    private final BodyCompression compression = new BodyCompression();
     private final AtomicInteger queuedSends = new AtomicInteger();
 
     private volatile ConnectionQuotas.@Nullable Anonymous anonymous;
@@ -222,7 +223,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
         }
         sendInOrder(() -> {
             try {
-                outbox.write(request.oneway(), null, cost);
+                outbox.write(inTransit(request).oneway(), null, cost);
             } catch (CommandException e) {
                 LOG.error("Cannot send request code {} to {}", request.code(), remoteAddress, e);
             }
@@ -367,7 +368,7 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
     }
 
     private void start(Command request, long cost, Timeouts timeouts, CompletableFuture<Command> future) {
-        Command numbered = calls.start(request, timeouts, future);
+        Command numbered = calls.start(inTransit(request), timeouts, future);
         if (closed || !channel.isActive()) {
             calls.fail(numbered.opaque(), closedException());
             return;
@@ -378,6 +379,14 @@ final class ChannelConnection extends ChannelInboundHandlerAdapter implements Co
             calls.fail(numbered.opaque(), e);
         }
         inbox.updateReading();
+    }
+
+    private Command inTransit(Command request) {
+        if (!request.isCompressible()) {
+            return request;
+        }
+        Command plain = request.withPlainBody(request.body());
+        return limits.client() && pings.acceptsCompression(nowNanos()) ? compression.compress(plain) : plain;
     }
 
     private String sendBufferFullMessage() {

@@ -265,7 +265,8 @@ final class Inbox implements PartialFramePool.Holder {
     private void receive(InboundFrame frame) {
         Command command = frame.command();
         connection.onFrameComplete();
-        boolean wasReserved = reservedBytes > 0 && !RequestSpec.has(command.code(), Trait.LIST_BODY);
+        boolean wasReserved =
+                reservedBytes > 0 && !RequestSpec.has(command.code(), Trait.LIST_BODY) && !command.isCompressed();
         if (connection.consumeIfResponseOrPing(command)) {
             releaseFrame();
             yieldAfterSlice(connection.nowNanos());
@@ -276,7 +277,8 @@ final class Inbox implements PartialFramePool.Holder {
             connection.refuse(command, ServerLimit.REQUEST_BYTES, OVERLOAD);
             return;
         }
-        long cost = requests.cost(frame.heapBytes());
+        long cost =
+                requests.cost(frame.heapBytes() + (command.isCompressed() ? BodyCompression.plainBytes(command) : 0));
         if (!wasReserved
                 && inFlightBytes + cost > ConnectionLimits.GUARANTEED_BYTES
                 && requests.isAbove(Watermark.OVERDRAWN)) {
@@ -284,13 +286,14 @@ final class Inbox implements PartialFramePool.Holder {
             connection.refuse(command, ServerLimit.REQUEST_BYTES, overloadRemark());
             return;
         }
+        Command request = command.isCompressed() ? BodyCompression.decompress(command) : command;
         inFlightBytes += cost;
         requests.add(cost);
         portBytes.addAndGet(cost);
         releaseFrame();
         long nowNanos = connection.nowNanos();
         context.dispatcher()
-                .dispatch(new PendingReply(connection, command, cost, nowNanos, enterWindow(command, cost)));
+                .dispatch(new PendingReply(connection, request, cost, nowNanos, enterWindow(request, cost)));
         yieldAfterSlice(nowNanos);
     }
 

@@ -9,13 +9,15 @@ import java.util.function.Consumer;
 /**
  * The pings of one connection. The transport responds to a ping immediately, before any gate or handler, so the
  * response follows all responses written before it. A ping also requests progress reports: one-way pings with the
- * opaque of the last request read, which are sent while bytes keep arriving. Confined to the event loop.
+ * opaque of the last request read, which are sent while bytes keep arriving. A ping can also ask whether the peer accepts {@linkplain BodyCompression compressed bodies}. Confined to the event loop.
  */
 final class Pings {
     private static final Command PING = Command.request(RequestCode.PING, Map.of());
 
     /** The opaque of pings, which no call uses. */
     static final int OPAQUE = 0;
+
+    private static final Map<String, String> COMPRESSION = Map.of("compression", "zstd");
 
     private final Consumer<Command> peer;
     private boolean everSent;
@@ -25,6 +27,8 @@ final class Pings {
 
     private boolean reportsRequested;
     private int lastOpaqueRead;
+    private boolean compressionRequested;
+    private boolean compressionAccepted;
 
     Pings(Consumer<Command> peer) {
         this.peer = peer;
@@ -32,12 +36,30 @@ final class Pings {
 
     /** Sends a ping, unless one is in flight or the peer does not support pings. */
     void send(long nowNanos) {
-        if (supported && !inFlight) {
-            everSent = true;
-            inFlight = true;
-            sentNanos = nowNanos;
-            peer.accept(PING.withOpaque(OPAQUE));
+        send(PING, nowNanos);
+    }
+
+    private boolean send(Command ping, long nowNanos) {
+        if (!supported || inFlight) {
+            return false;
         }
+        everSent = true;
+        inFlight = true;
+        sentNanos = nowNanos;
+        peer.accept(ping.withOpaque(OPAQUE));
+        return true;
+    }
+
+    /** Returns whether the peer has accepted compressed bodies, and asks it once. */
+    boolean acceptsCompression(long nowNanos) {
+        if (!compressionRequested) {
+            compressionRequested = !BodyCompression.isAvailable() || send(PING.withFields(COMPRESSION), nowNanos);
+        }
+        return compressionAccepted;
+    }
+
+    private static boolean namesCompression(Command command) {
+        return command.fields().entrySet().containsAll(COMPRESSION.entrySet());
     }
 
     /** Requests progress reports from the peer for everything written from now on. */
@@ -66,6 +88,7 @@ final class Pings {
         }
         inFlight = false;
         supported = response.code() == ResponseCode.SUCCESS;
+        compressionAccepted |= supported && compressionRequested && namesCompression(response);
         return true;
     }
 
@@ -96,7 +119,9 @@ final class Pings {
     /** Responds to a ping from the peer. */
     void respond(Command ping) {
         reportsRequested = true;
-        peer.accept(ping.reply(ResponseCode.SUCCESS, null));
+        Command response = ping.reply(ResponseCode.SUCCESS, null);
+        peer.accept(
+                namesCompression(ping) && BodyCompression.isAvailable() ? response.withFields(COMPRESSION) : response);
     }
 
     /** Records a completely received request from the peer. */

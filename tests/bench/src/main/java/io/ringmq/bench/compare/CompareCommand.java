@@ -56,10 +56,10 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--client-a",
             description =
-                    "stock, grpc, sdk or sdk_idempotent, if --a is ringmq; without it, what suits --b (rocketmq: stock)")
+                    "stock, grpc, sdk, sdk_idempotent or sdk_compressing, if --a is ringmq; without it, what suits --b (rocketmq: stock)")
     private @Nullable LoadClientKind clientA;
 
-    @Option(names = "--client-b", description = "stock, grpc, sdk or sdk_idempotent, if --b is ringmq")
+    @Option(names = "--client-b", description = "stock, grpc, sdk, sdk_idempotent or sdk_compressing, if --b is ringmq")
     private @Nullable LoadClientKind clientB;
 
     @Option(names = "--flush-b", description = "the flush mode of --b, if it is not --flush: what a flush costs")

@@ -14,6 +14,8 @@ public enum LoadClientKind {
     SDK("ringmq", "tests/bench/client-ringmq"),
     /** The RingMQ SDK with idempotent producers. */
     SDK_IDEMPOTENT("ringmq_idempotent", "tests/bench/client-ringmq"),
+    /** The RingMQ SDK with producers that compress their batches in transit. */
+    SDK_COMPRESSING("ringmq_compressing", "tests/bench/client-ringmq"),
     KAFKA("kafka", "tests/bench/client-kafka"),
     /** Kafka's client with its default batching and with compression. */
     KAFKA_RECOMMENDED("kafka_recommended", "tests/bench/client-kafka"),
@@ -67,7 +69,7 @@ public enum LoadClientKind {
     /** Returns whether this client works with a system. */
     boolean supports(SystemKind system) {
         return system == SystemKind.RINGMQ
-                ? EnumSet.of(STOCK, GRPC, SDK, SDK_IDEMPOTENT).contains(this)
+                ? EnumSet.of(STOCK, GRPC, SDK, SDK_IDEMPOTENT, SDK_COMPRESSING).contains(this)
                 : of(system, system) == this;
     }
 }

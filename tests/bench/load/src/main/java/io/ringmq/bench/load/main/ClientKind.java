@@ -26,13 +26,19 @@ enum ClientKind {
     RINGMQ {
         @Override
         LoadClient connect(Endpoint endpoint) {
-            return new RingMqClient(endpoint, false);
+            return RingMqClient.plain(endpoint);
         }
     },
     RINGMQ_IDEMPOTENT {
         @Override
         LoadClient connect(Endpoint endpoint) {
-            return new RingMqClient(endpoint, true);
+            return RingMqClient.idempotent(endpoint);
+        }
+    },
+    RINGMQ_COMPRESSING {
+        @Override
+        LoadClient connect(Endpoint endpoint) {
+            return RingMqClient.compressing(endpoint);
         }
     },
     ETCD {

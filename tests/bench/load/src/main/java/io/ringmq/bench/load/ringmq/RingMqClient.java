@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** The RingMQ SDK. The producer uses the queues in turn, and the push consumer has its defaults. */
 public final class RingMqClient implements LoadClient {
@@ -33,20 +34,31 @@ public final class RingMqClient implements LoadClient {
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
 
     private final Endpoint endpoint;
-    private final boolean idempotent;
+    private final UnaryOperator<ProducerBuilder> settings;
 
-    /** @param idempotent whether producers number their messages, so that a repeated send is stored once */
-    public RingMqClient(Endpoint endpoint, boolean idempotent) {
+    private RingMqClient(Endpoint endpoint, UnaryOperator<ProducerBuilder> settings) {
         this.endpoint = endpoint;
-        this.idempotent = idempotent;
+        this.settings = settings;
+    }
+
+    public static LoadClient plain(Endpoint endpoint) {
+        return new RingMqClient(endpoint, producer -> producer);
+    }
+
+    /** Returns a client whose producers number their messages, so that a repeated send is stored once. */
+    public static LoadClient idempotent(Endpoint endpoint) {
+        return new RingMqClient(endpoint, producer -> producer.idempotent(true));
+    }
+
+    public static LoadClient compressing(Endpoint endpoint) {
+        return new RingMqClient(endpoint, producer -> producer.compressInTransit(true));
     }
 
     @Override
     public Sender openSender(Tuning tuning, String name) {
-        ProducerBuilder builder = Producer.builder()
+        ProducerBuilder builder = settings.apply(Producer.builder())
                 .nameservers(endpoint.address())
                 .group("load-" + name)
-                .idempotent(idempotent)
                 .compression(compression(tuning.compression()))
                 // Compress every size, because the option exists to measure the cost of compression.
                 .compressFrom(1);
