@@ -33,6 +33,30 @@ building_jdk() {
   jlink -J-XshowSettings:properties --version 2>&1 | sed -n 's/^ *java\.home = //p'
 }
 
+# fetch_jdk RELEASE DIRECTORY: unpacks the JDK of Debian or Ubuntu, if the system offers that release, and prints its directory.
+# Installing it would need root, and would change the system's default Java.
+fetch_jdk() (
+  local packages=("openjdk-$1-jdk-headless" "openjdk-$1-jre-headless") root=$2 version file jdk
+  version=$(apt-cache show --no-all-versions "${packages[0]}" 2>/dev/null | sed -n 's/^Version: //p')
+  [ -n "$version" ] && mkdir -p "$root" || return 1
+  exec 9>"$root.lock"
+  flock 9
+  if [ "$version" != "$(cat "$root/version" 2>/dev/null)" ]; then
+    echo "downloading ${packages[0]} $version" >&2
+    rm -rf "$root" && mkdir "$root" && cd "$root" || return 1
+    timeout 600 apt-get download -qq -o APT::Sandbox::User="$(id -un)" "${packages[@]}" >&2 || return 1
+    for file in *.deb; do dpkg-deb --extract "$file" . && rm "$file" || return 1; done
+    # The JDK's settings are links into /etc.
+    find "$root" -type l -lname '/etc/java-*' | while read -r file; do ln -sfn "$root$(readlink "$file")" "$file"; done
+    echo "$version" >version
+  fi
+  for jdk in "$root/usr/lib/jvm/java-$1-openjdk-"*; do
+    [ -f "$jdk/lib/jvm.cfg" ] || cp --remove-destination "$jdk/lib/jvm.cfg-default" "$jdk/lib/jvm.cfg" || return 1
+    can_link "$jdk" && "$jdk/bin/jlink" --version >/dev/null && echo "$jdk" && return 0
+  done
+  return 1
+)
+
 # Prints the directory of the JDK that the runtime is made from: the one that the user names, or else the latest update of Java 25.
 runtime_jdk() {
   local jdk
@@ -49,9 +73,10 @@ runtime_jdk() {
       fi
     done | sort -V -k 1,1 | tail -n 1 | cut -d ' ' -f 2-)
   fi
+  [ -n "$jdk" ] || jdk=$(fetch_jdk "$RINGMQ_RUNTIME_RELEASE" "$PWD/target/jdk") || jdk=
   if [ -z "$jdk" ]; then
     jdk=$(building_jdk)
-    echo "note: there is no JDK $RINGMQ_RUNTIME_RELEASE in /usr/lib/jvm. For brokers that start faster, install one, or name its directory in RINGMQ_RUNTIME_JDK" >&2
+    echo "note: there is no JDK $RINGMQ_RUNTIME_RELEASE in /usr/lib/jvm or among the system's packages. For brokers that start faster, install one, or name its directory in RINGMQ_RUNTIME_JDK" >&2
   fi
   echo "the runtime is Java $(java_version "$jdk") from $jdk" >&2
   echo "$jdk"
