@@ -54,8 +54,9 @@ final class BodyCompression {
         }
         ByteBuffer plain = withArray(request.body());
         byte[] body = new byte[HEAD_BYTES + Math.toIntExact(Zstd.compressBound(plainBytes))];
+        int start = plain.arrayOffset() + plain.position();
         int frameBytes = (int) Zstd.compressByteArray(
-                body, HEAD_BYTES, body.length - HEAD_BYTES, plain.array(), start(plain), plainBytes, LEVEL);
+                body, HEAD_BYTES, body.length - HEAD_BYTES, plain.array(), start, plainBytes, LEVEL);
         if (Zstd.isError(frameBytes) || HEAD_BYTES + frameBytes > plainBytes - plainBytes / MIN_SAVING_DIVISOR) {
             toSkip = nextSkip;
             nextSkip = Math.min(2 * nextSkip, MAX_SKIPPED);
@@ -100,10 +101,10 @@ final class BodyCompression {
         if (frameBytes < 0 || frameBytes > body.remaining() - HEAD_BYTES) {
             throw malformed(request, "the compressed body is cut off");
         }
+        int start = body.arrayOffset() + body.position() + HEAD_BYTES;
         long bytes;
         try {
-            bytes = Zstd.decompressByteArray(
-                    plain, 0, plain.length, body.array(), start(body) + HEAD_BYTES, frameBytes);
+            bytes = Zstd.decompressByteArray(plain, 0, plain.length, body.array(), start, frameBytes);
         } catch (RuntimeException e) {
             throw malformed(request, "the compressed body is damaged: " + e.getMessage());
         }
@@ -121,10 +122,6 @@ final class BodyCompression {
         return bytes.hasArray()
                 ? bytes
                 : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
-    }
-
-    private static int start(ByteBuffer bytes) {
-        return bytes.arrayOffset() + bytes.position();
     }
 
     private static final class Library {
