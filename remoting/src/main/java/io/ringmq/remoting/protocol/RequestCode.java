@@ -247,6 +247,21 @@ public final class RequestCode {
 
     /** RingMQ-specific, sent by a nameserver over a broker's connection: checks whether a user may make a request. */
     public static final int CHECK_ACCESS = 9161;
+
+    /** RingMQ-specific: returns what a replica knows about a group's members, reads and progress. */
+    public static final int EXPLAIN_GROUP = 9162;
+
+    /** RingMQ-specific: returns where a message stands in each group. */
+    public static final int EXPLAIN_MESSAGE = 9163;
+
+    /** RingMQ-specific: returns the clients that have sent to a topic through a replica. */
+    public static final int LIST_SENDERS = 9164;
+
+    /** RingMQ-specific: returns the last hour of the rate and lag of a topic or a group. */
+    public static final int GET_HISTORY = 9165;
+
+    /** RingMQ-specific: returns a replica's time, the growth of its disk and budgets, and its oldest backlogs. */
+    public static final int INSPECT_OUTLOOK = 9166;
     /** RingMQ-specific, between the replicas of a ring with one address: returns a {@code ConnectedConsumersBody}. */
     public static final int GET_CONNECTED_CONSUMERS = 9171;
 

@@ -76,6 +76,8 @@ public record MemoryPlan(
         PRODUCERS("producers", Scope.RING, 2),
         REPLICATION("requests waiting for replication", Scope.RING, 6.25, 8, 64),
         STATISTICS("rate statistics", Scope.RING, 2),
+        ACTIVITY("readers and senders", Scope.RING, 0.6, 0, 32),
+        HISTORY("last hour of topics and groups", Scope.RING, 0.4, 0, 32),
         LARGE_RESPONSES("lists of queues or offsets", Scope.RING, 2),
         DELAYED_RETRIES("index of delayed retries", Scope.RING, 0.5),
         KEY_CACHE("cache of compacted keys", Scope.RING, 0.4, 0, 4),

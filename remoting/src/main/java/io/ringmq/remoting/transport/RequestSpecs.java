@@ -275,6 +275,13 @@ final class RequestSpecs {
         ring(INSPECT_GROUP, SURVEY).read(group(SUB, GET));
         ring(LIST_CLIENTS, SURVEY).read(group(GET));
         ring(PREVIEW_RESET, SURVEY).read(group(UPDATE), topic(UPDATE));
+        ring(EXPLAIN_GROUP, SURVEY, NO_BODY, LARGE_RESPONSE).read(group(GET));
+        // The handler omits the groups that the caller may not see.
+        ring(EXPLAIN_MESSAGE, SURVEY, NO_BODY).read(messages(SUB, GET));
+        ring(LIST_SENDERS, SURVEY, NO_BODY, LARGE_RESPONSE).read(topic(GET));
+        ring(GET_HISTORY, BOUNDED, NO_BODY)
+                .read(listedTopics("topic", SUB, GET), listedGroups("consumerGroup", SUB, GET));
+        ring(INSPECT_OUTLOOK, SURVEY, NO_BODY).read(cluster(GET));
     }
 
     private void nameserver() {

@@ -1,6 +1,7 @@
 package io.ringmq.server.access;
 
 import io.ringmq.remoting.protocol.ResponseCode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when access control refuses a request. The message is for the audit log, and may reveal more than the client
@@ -10,6 +11,7 @@ public final class DeniedException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
+    private final transient @Nullable Right lacking;
 
     /** The reasons for a refusal. */
     public enum Reason {
@@ -36,8 +38,23 @@ public final class DeniedException extends Exception {
 
     /** Creates an exception without a stack trace, because unauthenticated clients can cause many. */
     public DeniedException(Reason reason, String message) {
+        this(reason, message, null);
+    }
+
+    /** Creates the exception for a user who lacks a right. */
+    public DeniedException(Right lacking, String message) {
+        this(Reason.NO_RIGHT, message, lacking);
+    }
+
+    private DeniedException(Reason reason, String message, @Nullable Right lacking) {
         super(message, null, false, false);
         this.reason = reason;
+        this.lacking = lacking;
+    }
+
+    /** Returns the right that the user lacks, or null if the request was refused for another reason. */
+    public @Nullable Right lacking() {
+        return lacking;
     }
 
     /** Returns the exception for a request that names no user. */

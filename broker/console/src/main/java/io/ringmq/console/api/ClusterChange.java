@@ -2,9 +2,9 @@ package io.ringmq.console.api;
 
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.NodeReply;
-import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.text.Text;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

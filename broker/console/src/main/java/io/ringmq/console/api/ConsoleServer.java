@@ -7,13 +7,13 @@ import io.ringmq.console.api.ConsoleAuthenticator.Principal;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.console.cluster.Phrase;
-import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.transport.ThrottledLog;
 import io.ringmq.server.http.HttpHandler;
 import io.ringmq.server.http.HttpRequest;
 import io.ringmq.server.http.HttpResponse;
 import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.server.text.Text;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -97,6 +97,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         routeActions();
         routeTopicsAndGroups();
         routeMessages();
+        routeExplanations();
         routeTables();
         routeQuotas();
         routeUsers(new UserEndpoints(accounts));
@@ -236,6 +237,18 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         change("dismiss", deadLetterActions::dismiss, "group", "messages");
         change("resend-all", deadLetterActions::resendAll, "group", "until", "dryRun");
         change("dismiss-all", deadLetterActions::dismissAll, "group", "until", "dryRun");
+    }
+
+    private void routeExplanations() {
+        get("group/explain", ExplainEndpoints::group, "name");
+        get("group/history", ExplainEndpoints::groupHistory, "name");
+        get("topic/history", ExplainEndpoints::topicHistory, "name");
+        get("topic/senders", ExplainEndpoints::senders, "name");
+        get("message/story", ExplainEndpoints::story, "topic", "ring", "position", "group");
+        get("message/pending-stories", ExplainEndpoints::pending, "topic", "search");
+        ExplainEndpoints checks = new ExplainEndpoints(cluster);
+        get("doctor", checks::doctor);
+        get("doctor/bundle", checks::bundle);
     }
 
     private void routeTables() {

@@ -1,6 +1,6 @@
 package io.ringmq.console.api;
 
-import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.server.text.Text;
 import java.util.Collection;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;

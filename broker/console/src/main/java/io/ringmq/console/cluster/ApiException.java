@@ -2,7 +2,7 @@ package io.ringmq.console.cluster;
 
 import static io.ringmq.console.cluster.Phrase.arg;
 
-import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.server.text.Text;
 import org.jspecify.annotations.Nullable;
 
 /** Aborts an API request with an HTTP status and a message. */

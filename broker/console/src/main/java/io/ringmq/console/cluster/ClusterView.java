@@ -93,6 +93,10 @@ public final class ClusterView {
         return localNode;
     }
 
+    public Clock clock() {
+        return time.clock();
+    }
+
     public long nowMs() {
         return time.clock().millis();
     }

@@ -1,11 +1,9 @@
 package io.ringmq.console.cluster;
 
+import io.ringmq.server.text.Text;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,12 +68,7 @@ public enum Phrase {
     CONSOLE_RESTARTS("Node {node} serves this console. Log in again after its restart."),
     RESTART_RUNNING("A rolling restart is already running.");
 
-    private static final Pattern ARGUMENT = Pattern.compile("\\{(\\w+)}");
-
     private final String english;
-
-    /** A phrase with its arguments and its English rendering. */
-    public record Text(String code, Map<String, String> args, String text) {}
 
     /** The value of one {@code {name}} in a phrase. */
     public record Argument(String name, String value) {}
@@ -85,17 +78,12 @@ public enum Phrase {
     }
 
     public String code() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Text.codeOf(this);
     }
 
     /** Returns the names of the arguments, sorted. */
     List<String> argumentNames() {
-        return ARGUMENT.matcher(english)
-                .results()
-                .map(found -> found.group(1))
-                .distinct()
-                .sorted()
-                .toList();
+        return Text.argumentNames(english);
     }
 
     public static Argument arg(String name, @Nullable Object value) {
@@ -114,7 +102,6 @@ public enum Phrase {
         }
         Map<String, String> args = new LinkedHashMap<>();
         Stream.of(arguments).forEach(argument -> args.put(argument.name, argument.value));
-        String text = ARGUMENT.matcher(english).replaceAll(found -> Matcher.quoteReplacement(args.get(found.group(1))));
-        return new Text(code(), args, text);
+        return Text.of(code(), english, args);
     }
 }

@@ -4,10 +4,11 @@ import static io.ringmq.console.cluster.Phrase.arg;
 
 import io.ringmq.admin.cluster.ReplicaReport;
 import io.ringmq.admin.cluster.RingStatus;
-import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.Rings;
 import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.server.text.Text;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashSet;
@@ -151,6 +152,33 @@ public final class RequestScopedClient {
             }
         });
         return responses;
+    }
+
+    /** Returns the live replicas, for the explanations that the console shares with the command line. Any thread may use the result. */
+    public Rings rings() {
+        Topology current = topology();
+        List<Rings.Ring> all = current.rings().stream()
+                .map(ring -> new Rings.Ring(
+                        ring.name(),
+                        current.leaders().get(ring.name()),
+                        ring.replicas().stream()
+                                .filter(RequestScopedClient::isAlive)
+                                .map(ReplicaReport::address)
+                                .toList()))
+                .toList();
+        return new Rings() {
+            @Override
+            public List<Ring> all() {
+                return all;
+            }
+
+            @Override
+            public CompletableFuture<Command> invoke(String address, Command request) {
+                return cluster.send(address, asUser.apply(request), TIMEOUT_MS)
+                        .thenApply(reply ->
+                                request.reply(reply.code(), reply.remark()).withBody(reply.body()));
+            }
+        };
     }
 
     public static boolean isAlive(ReplicaReport replica) {

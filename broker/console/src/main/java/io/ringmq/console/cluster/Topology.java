@@ -3,9 +3,9 @@ package io.ringmq.console.cluster;
 import static io.ringmq.console.cluster.Phrase.arg;
 
 import io.ringmq.admin.cluster.RingStatus;
-import io.ringmq.console.cluster.Phrase.Text;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.server.admin.ReplicaStatusBody;
+import io.ringmq.server.text.Text;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ringmq.console.cluster.Phrase.Text;
+import io.ringmq.server.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

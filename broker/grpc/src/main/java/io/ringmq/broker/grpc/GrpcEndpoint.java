@@ -74,7 +74,8 @@ final class GrpcEndpoint implements ClientEndpoint {
         return key;
     }
 
-    String clientId() {
+    @Override
+    public String clientId() {
         return identity.clientId;
     }
 

@@ -6,9 +6,11 @@ import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.call.Visibility;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.access.Access.Level;
 import io.ringmq.remoting.access.Action;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.transport.TokenBucket;
 import io.ringmq.server.access.Caller;
 import io.ringmq.server.access.DeniedException;
@@ -27,12 +29,15 @@ import org.jspecify.annotations.Nullable;
  * refusals. Verdicts are not cached, so a change takes effect as soon as this replica has applied it. Thread-safe.
  */
 public final class Authorizer implements TopicRights {
+    private static final int MAX_NOTED_GROUPS = 4;
+
     private final String ring;
     private final UserAuthenticator accounts;
     private final UserSessions sessions;
     private final AccessControl control;
     private final LongSupplier uptimeMs;
     private final BooleanSupplier caughtUp;
+    private volatile @Nullable ConsumerActivity activity;
 
     /**
      * The permissions that a request requires.
@@ -90,7 +95,7 @@ public final class Authorizer implements TopicRights {
             accounts.authorize(caller, requirements.level, requirements.rights);
             return new Verdict(null, bytes);
         } catch (DeniedException denied) {
-            return new Verdict(auditDenial(caller, requirements.action, requirements.level, denied), bytes);
+            return new Verdict(deny(caller, requirements, denied), bytes);
         }
     }
 
@@ -103,8 +108,39 @@ public final class Authorizer implements TopicRights {
             accounts.authorize(caller, requirements.level, requirements.rights);
             return new Verdict(null, null);
         } catch (DeniedException denied) {
-            return new Verdict(auditDenial(caller, requirements.action, requirements.level, denied), null);
+            return new Verdict(deny(caller, requirements, denied), null);
         }
+    }
+
+    /** Sets where the refusals of consumers are noted, so that their groups can be explained. */
+    public void noteDenialsIn(ConsumerActivity consumers) {
+        activity = consumers;
+    }
+
+    private @Nullable Refusal deny(Caller caller, Requirements requirements, DeniedException denied) {
+        Refusal refusal = auditDenial(caller, requirements.action, requirements.level, denied);
+        Right lacking = denied.lacking();
+        String user = caller.user();
+        ConsumerActivity consumers = activity;
+        if (refusal != null && lacking != null && user != null && consumers != null && isConsuming(lacking)) {
+            requirements.rights.get().stream()
+                    .filter(right -> right.type() == Right.ResourceType.GROUP && isConsuming(right))
+                    .map(Right::name)
+                    .distinct()
+                    .limit(MAX_NOTED_GROUPS)
+                    .forEach(group -> consumers.denied(
+                            group, user, caller.address(), lacking, () -> lacks(user, lacking, caller.address())));
+        }
+        return refusal;
+    }
+
+    private static boolean isConsuming(Right right) {
+        return right.actions().get(0) == Action.SUB && right.name().length() <= TopicNames.MAX_INTERNAL_LENGTH;
+    }
+
+    private boolean lacks(String name, Right right, String address) {
+        User user = accounts.user(name);
+        return user != null && !user.isSuper() && !user.has(right, address);
     }
 
     /**

@@ -223,7 +223,7 @@ final class UserAuthenticator {
                 right.type() == Right.ResourceType.CLUSTER ? new Right(right.type(), cluster, right.actions()) : right;
         if (!user.has(named, address)) {
             throw new DeniedException(
-                    Reason.NO_RIGHT,
+                    named,
                     "user " + user.name() + " at " + address + " lacks the right " + named + "; see 'ringmq acl list "
                             + user.name() + "' or mqadmin getAcl -s User:" + user.name());
         }

@@ -24,6 +24,11 @@ public interface ClientEndpoint {
 
     boolean isOpen();
 
+    /** Returns the id that the client names in every call, or null in a protocol where only heartbeats name it. */
+    default @Nullable String clientId() {
+        return null;
+    }
+
     /** Notifies a consumer that it must rebalance. The notification is dropped if the connection is closed. */
     void membersChanged(String group);
 

@@ -4,6 +4,7 @@ import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +30,11 @@ public final class ConsumerGroups {
     /** Returns the members of a group by client id. */
     public Map<String, GroupMember> members(String group) {
         return members.members(group);
+    }
+
+    /** Returns the members of a group with their own subscriptions, in the order of joining. */
+    public List<MemberTable.Membership> memberships(String group) {
+        return members.memberships(group);
     }
 
     /**

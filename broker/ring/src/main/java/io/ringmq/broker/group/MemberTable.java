@@ -40,15 +40,32 @@ public final class MemberTable {
         }
     }
 
+    /**
+     * A member with what it has reported.
+     *
+     * @param formerAddress the member's previous connection, if that was still open when the present one took its place
+     */
+    public record Membership(
+            GroupMember member,
+            @Nullable ConsumerProfile profile,
+            long joinedMs,
+            @Nullable String formerAddress) {}
+
     /** One member's slot in one group. */
     private static final class Slot {
         final String group;
+        final long joinedMs;
         GroupMember member;
+
+        @Nullable
+        String formerAddress;
+
         volatile @Nullable ConsumerProfile profile;
 
         Slot(String group, GroupMember member) {
             this.group = group;
             this.member = member;
+            joinedMs = member.lastSeenMs();
         }
 
         long bytes(@Nullable ConsumerProfile reported) {
@@ -102,6 +119,8 @@ public final class MemberTable {
         }
         boolean moved = !slot.member.endpoint().equals(member.endpoint());
         if (moved) {
+            slot.formerAddress =
+                    slot.member.endpoint().isOpen() ? slot.member.endpoint().hostAndPort() : null;
             unlink(slot);
             budget.count(member, slot.bytes(slot.profile));
         }
@@ -286,6 +305,28 @@ public final class MemberTable {
         return slots(endpoint).stream()
                 .map(slot -> Map.entry(slot.group, slot.member))
                 .toList();
+    }
+
+    /** Returns the members of a group, in the order of joining. */
+    synchronized List<Membership> memberships(String groupName) {
+        Group group = groups.get(groupName);
+        return group == null
+                ? List.of()
+                : group.slots.values().stream()
+                        .map(slot -> new Membership(slot.member, slot.profile, slot.joinedMs, slot.formerAddress))
+                        .toList();
+    }
+
+    /** Returns the client id of each connection, by its host and port. */
+    public synchronized Map<String, String> idsByAddress() {
+        Map<String, String> ids = new HashMap<>();
+        byConnection.forEach((endpoint, link) -> link.slots.stream()
+                .findAny()
+                .ifPresent(slot -> ids.put(
+                        endpoint.address().getHostString() + ":"
+                                + endpoint.address().getPort(),
+                        slot.member.clientId())));
+        return ids;
     }
 
     boolean hasMembers(String group) {

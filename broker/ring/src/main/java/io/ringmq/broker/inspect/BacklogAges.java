@@ -49,6 +49,10 @@ final class BacklogAges {
         return topics.stream().anyMatch(topic -> view.readQueues(topic) > 0) ? nowMs - oldestMs[0] : null;
     }
 
+    boolean hasTimedOut() {
+        return uptimeMs.getAsLong() >= deadlineMs;
+    }
+
     private boolean hasTime() {
         if (++lookups == GUARANTEED_LOOKUPS) {
             deadlineMs = uptimeMs.getAsLong() + TIMEOUT_MS;

@@ -130,7 +130,7 @@ public final class InspectFeature implements Feature {
         return jsonHandler(request -> function.apply(RecordJson.query(request, query)));
     }
 
-    private static RequestHandler jsonHandler(Function<Command, Object> function) {
+    static RequestHandler jsonHandler(Function<Command, Object> function) {
         return ColdReadException.repeating((request, responder) -> {
             try {
                 responder.reply(RecordJson.reply(request, function.apply(request)));

@@ -281,22 +281,33 @@ final class MessageBrowser {
      * topic is reported as not found.
      */
     LoggedMessage locate(MessageQuery query) {
-        ByteBuffer logged = stored.at(query.topic(), query.position());
-        QueueEntry archived = logged == null && view.queues().isOnlyArchived(query.topic(), query.position())
-                ? view.queues().archivedAt(query.topic(), query.position())
-                : null;
-        ByteBuffer bytes = archived == null ? logged : archived.row();
-        WireMessage message = bytes == null ? null : MessageLayout.read(bytes);
-        Frame frame = bytes == null ? null : log.frameContaining(query.position());
-        if (message == null
-                || !(query.topic().equals(message.topic()) || query.topic().equals(destination(message)))) {
-            throw new CommandException(
-                    ResponseCode.QUERY_NOT_FOUND, "no message of " + query.topic() + " starts at " + query.position());
-        }
+        WireMessage message = MessageLayout.read(require(query.topic(), query.position()));
+        Frame frame = log.frameContaining(query.position());
         return new LoggedMessage(
                 new DeadLetterStatus(message.topic()).annotate(MessageView.of(ring, message, query.bodyBytes())),
                 frame == null ? LoggedMessage.NO_ENTRY : frame.index(),
                 frame == null ? 0 : frame.term());
+    }
+
+    /** Like {@link #locate}, but returns the message in wire layout. */
+    ByteBuffer require(String topic, long position) {
+        ByteBuffer logged = stored.at(topic, position);
+        QueueEntry archived = logged == null && view.queues().isOnlyArchived(topic, position)
+                ? view.queues().archivedAt(topic, position)
+                : null;
+        ByteBuffer bytes = archived == null ? logged : archived.row();
+        WireMessage message = bytes == null ? null : MessageLayout.read(bytes.duplicate());
+        if (bytes == null
+                || message == null
+                || !(topic.equals(message.topic()) || topic.equals(destination(message)))) {
+            throw new CommandException(
+                    ResponseCode.QUERY_NOT_FOUND, "no message of " + topic + " starts at " + position);
+        }
+        return bytes.duplicate();
+    }
+
+    MessageView withoutBody(WireMessage message) {
+        return MessageView.of(ring, message, 0);
     }
 
     /** Returns the real topic of a message, even while the message is stored at a delay level. */

@@ -75,6 +75,9 @@ final class RingInventory {
 
     private static final long MAX_REUSE_MS = 2_000;
 
+    private static final Set<String> SYSTEM_GROUPS =
+            SystemTopics.groups().stream().map(GroupConfig::name).collect(Collectors.toSet());
+
     private final String ring;
     private final SharedState view;
     private final TrafficStats traffic;
@@ -83,8 +86,6 @@ final class RingInventory {
     private final RetentionPolicy retention;
     private final RingRuntime runtime;
     private final Set<String> systemTopics;
-    private final Set<String> systemGroups =
-            SystemTopics.groups().stream().map(GroupConfig::name).collect(Collectors.toSet());
     private Snapshot last = new Snapshot(List.of(), List.of(), Long.MIN_VALUE);
 
     /** The rows of all topics and of all non-system groups. */
@@ -147,13 +148,23 @@ final class RingInventory {
     private Set<String> groupNames() {
         Set<String> names = new HashSet<>(view.groupsWithOffsets());
         view.groups().forEach(group -> names.add(group.name()));
-        names.removeAll(systemGroups);
-        names.removeIf(GroupNames::isSystem);
+        names.removeIf(name -> !isUserGroup(name));
         return names;
     }
 
+    static boolean isUserGroup(String name) {
+        return !SYSTEM_GROUPS.contains(name) && !GroupNames.isSystem(name);
+    }
+
+    /** Returns whether a caller may see that a group consumes a topic. The name of a retry topic can reveal that of another. */
+    static boolean isVisibleIn(String group, String topic, Visibility visibility) {
+        return visibility.topicsOf(group)
+                || topic.equals(TopicNames.retry(group))
+                || (!TopicNames.isRetry(topic) && visibility.topic(topic));
+    }
+
     private Stream<String> groupsOf(String topic) {
-        return view.groupsConsuming(topic).stream().filter(group -> !systemGroups.contains(group));
+        return view.groupsConsuming(topic).stream().filter(group -> !SYSTEM_GROUPS.contains(group));
     }
 
     private boolean isUserTopic(String topic) {
@@ -333,10 +344,7 @@ final class RingInventory {
         String group = existing(query.consumerGroup());
         BacklogCalculator backlogs = backlogs();
         Set<String> topics = new LinkedHashSet<>(backlogs.counts().topicsOf(group));
-        // The name of a retry topic can reveal the name of another topic.
-        topics.removeIf(topic -> !(visibility.topicsOf(group)
-                || topic.equals(TopicNames.retry(group))
-                || (!TopicNames.isRetry(topic) && visibility.topic(topic))));
+        topics.removeIf(topic -> !isVisibleIn(group, topic, visibility));
         List<QueueLag> queues = queues(topics)
                 .skip(query.offset())
                 .limit(query.limit())

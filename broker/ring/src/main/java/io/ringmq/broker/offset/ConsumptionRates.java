@@ -3,6 +3,7 @@ package io.ringmq.broker.offset;
 import io.ringmq.broker.state.ConsumptionListener;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.broker.traffic.TrafficStats;
 import java.util.function.BooleanSupplier;
 
@@ -17,6 +18,7 @@ public record ConsumptionRates(RingView view, TrafficStats traffic, BooleanSuppl
         if (!isLeader.getAsBoolean() || commit.offset() <= before) {
             return;
         }
+        traffic.consumers().advanced(commit.group(), commit.topic(), commit.queueId());
         long to = Math.min(commit.offset(), view.maxOffset(commit.topic(), commit.queueId()));
         long offsets = Math.max(0, to - Math.max(0, before));
         // A first commit may only set the start position, and offsets before the log may be gaps or deleted messages.
@@ -30,9 +32,12 @@ public record ConsumptionRates(RingView view, TrafficStats traffic, BooleanSuppl
     }
 
     @Override
-    public void acknowledged(String group, String topic, int messages) {
+    public void acknowledged(String group, String topic, TopicQueue queue, int messages) {
         if (isLeader.getAsBoolean()) {
             traffic.consumed(group, topic, messages, 0);
+            if (messages > 0) {
+                traffic.consumers().acknowledged(group, queue.topic(), queue.queueId());
+            }
         }
     }
 }

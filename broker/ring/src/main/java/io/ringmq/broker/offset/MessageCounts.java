@@ -173,7 +173,7 @@ public final class MessageCounts {
     }
 
     /** Returns the retries of a group that wait at delay levels. */
-    Stream<Retry> delayedRetries(String group) {
+    public Stream<Retry> delayedRetries(String group) {
         if (delayed == null) {
             delayed = index.byGroup();
         }

@@ -77,7 +77,8 @@ public final class OffsetFeature implements Feature {
         TopicResolver topics = ring.topics();
         RingRuntime runtime = ring.runtime();
         this.versions = versions;
-        offsets = new OffsetOperations(proposals, view, commits, runtime.workers());
+        offsets = new OffsetOperations(
+                proposals, view, commits, runtime.workers(), ring.traffic().consumers());
         forwarder = ring.forwarder();
         standbyQueue = new StandbyQueueResolver(view);
         surveyAfterCommits = handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler);

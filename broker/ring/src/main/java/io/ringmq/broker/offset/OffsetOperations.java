@@ -9,6 +9,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.store.queue.Boundary;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ public final class OffsetOperations {
     private final Proposals proposals;
     private final RingView view;
     private final OffsetCommits commits;
+    private final ConsumerActivity activity;
     private final ClientWorkers workers;
 
     /**
@@ -49,7 +51,13 @@ public final class OffsetOperations {
      */
     public record Search(String topic, int queueId, Position position, long timestampMs) {}
 
-    OffsetOperations(Proposals proposals, RingView view, OffsetCommits commits, ClientWorkers workers) {
+    OffsetOperations(
+            Proposals proposals,
+            RingView view,
+            OffsetCommits commits,
+            ClientWorkers workers,
+            ConsumerActivity activity) {
+        this.activity = activity;
         this.workers = workers;
         this.proposals = proposals;
         this.view = view;
@@ -67,6 +75,9 @@ public final class OffsetOperations {
      */
     void commitUnawaited(Call call, Commit commit, Outcome<Long> outcome) {
         commits.commit(call, validate(commit));
+        if (view.hasProgress(commit.group(), commit.topic())) {
+            activity.commits(call, commit.group(), commit.topic(), commit.queueId());
+        }
         outcome.done(commit.offset());
     }
 

@@ -36,7 +36,7 @@ public final class PopFeature implements Feature.ArrivalListener {
     private final GroupMembers membership;
     private final PopChecks checks;
     private final ReceiptWire receipts;
-    private final PopAdmission pops;
+    private final Operation<PopRequest, PopResult> pops;
     private final Acknowledgements acks;
     private final ChangeInvisibleTimeOperation changes;
     private final Operation<PopReceipt, Done> losses;
@@ -93,7 +93,10 @@ public final class PopFeature implements Feature.ArrivalListener {
                 replays,
                 runtime);
         receipts = new ReceiptWire(ring.identity().ringName(), view);
-        this.pops = new PopAdmission(checks, filters, service, limits, handover);
+        this.pops = new ObservedPops(
+                new PopAdmission(checks, filters, service, limits, handover),
+                view,
+                ring.traffic().consumers());
         acks = new Acknowledgements(proposals, checks, pops, service);
         changes = new ChangeInvisibleTimeOperation(proposals, checks, service, selector, times, revival);
         losses = new LostResponseOperation(checks, replays, changes);

@@ -1,5 +1,6 @@
 package io.ringmq.broker.pop;
 
+import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.state.PopProgress;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.StateBatch;
@@ -8,6 +9,7 @@ import java.nio.LongBuffer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -129,10 +131,28 @@ final class PopQueue implements PopProgress {
     }
 
     /** Batches do not overlap, except that a message whose invisible time was changed has a checkpoint of its own. */
-    boolean isInFlightUnordered(long offset) {
+    private Optional<PopCheckpoint> checkpointOf(long offset) {
         return checkpoints.headMap(new PopBatch(key, offset, Long.MAX_VALUE)).descendingMap().values().stream()
                 .limit(PopLimits.MAX_MESSAGES + 1)
-                .anyMatch(checkpoint -> checkpoint.inFlightBits(List.of(offset)) != 0);
+                .filter(checkpoint -> checkpoint.inFlightBits(List.of(offset)) != 0)
+                .findFirst();
+    }
+
+    boolean isInFlightUnordered(long offset) {
+        return checkpointOf(offset).isPresent();
+    }
+
+    @Nullable
+    InFlight inFlightAt(long offset) {
+        OrderedBatch inOrder = ordered;
+        if (inOrder != null && inOrder.isInFlight(offset)) {
+            return new InFlight(
+                    inOrder.startMs(), inOrder.blockedUntilMs(), inOrder.holder(), true, inOrder.deliveries(offset));
+        }
+        return checkpointOf(offset)
+                .map(checkpoint ->
+                        new InFlight(checkpoint.startMs(), checkpoint.dueMs(), checkpoint.holder(), false, 0))
+                .orElse(null);
     }
 
     Collection<PopCheckpoint> checkpoints() {

@@ -22,6 +22,7 @@ import io.ringmq.broker.state.PayloadReader;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StatePart;
+import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
@@ -241,7 +242,10 @@ public final class PopState implements StatePart, PopView {
                 ack.inOrder() ? ackInOrder(batch, ack) : new Resolved(resolve(batch, ack.batch(), ack.offsets()));
         shared.consumption()
                 .acknowledged(
-                        queue.group(), PopTopics.original(queue.group(), queue.topic()), before - inFlight(queue));
+                        queue.group(),
+                        PopTopics.original(queue.group(), queue.topic()),
+                        new TopicQueue(queue.topic(), queue.queueId()),
+                        before - inFlight(queue));
         return result;
     }
 
@@ -418,6 +422,12 @@ public final class PopState implements StatePart, PopView {
     public int inFlight(GroupQueue key) {
         PopQueue queue = queues.get(key);
         return queue == null ? 0 : queue.inFlight();
+    }
+
+    @Override
+    public @Nullable InFlight inFlight(GroupQueue key, long offset) {
+        PopQueue queue = queues.get(key);
+        return queue == null ? null : queue.inFlightAt(offset);
     }
 
     @Override

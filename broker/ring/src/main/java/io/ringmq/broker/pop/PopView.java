@@ -25,6 +25,10 @@ public interface PopView {
     /** Returns the number of messages of the queue that are in flight for the group. */
     int inFlight(GroupQueue queue);
 
+    /** Returns a message if it is in flight, and null otherwise. */
+    @Nullable
+    InFlight inFlight(GroupQueue queue, long offset);
+
     /** Returns the number of messages in flight in all queues and groups. */
     long inFlight();
 
@@ -44,6 +48,14 @@ public interface PopView {
 
     /** Returns all modes that have been set, in no particular order. */
     List<PopCommand.Mode> modes();
+
+    /**
+     * One message in flight. Its times are in ring time.
+     *
+     * @param holder the client id of its holder; empty if it has none
+     * @param deliveries the number of earlier deliveries, if it was popped in order
+     */
+    record InFlight(long sinceMs, long visibleMs, String holder, boolean ordered, int deliveries) {}
 
     /**
      * The in-flight messages of one batch.

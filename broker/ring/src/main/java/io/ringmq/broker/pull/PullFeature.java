@@ -85,6 +85,7 @@ public final class PullFeature implements Feature.ArrivalListener {
                 new QueueScanner(view, stored, limits, traffic),
                 new PullSettings(
                         waiting, limits.maxHoldMs(), forwarder.isBehindOneAddress(), replicas::serves, ring.throttle()),
+                traffic.consumers(),
                 runtime);
         standbyQueue = new StandbyQueueResolver(view);
         hint = new ReplicaHint(

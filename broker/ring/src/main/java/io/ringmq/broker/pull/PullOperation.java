@@ -15,6 +15,7 @@ import io.ringmq.broker.pull.PullResult.NextAction;
 import io.ringmq.broker.quota.Delivery;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.transport.PooledBody;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.QueueEntry;
@@ -88,6 +89,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
     private final PullProgress progress;
     private final QueueScanner reader;
     private final PullSettings settings;
+    private final ConsumerActivity activity;
     private final WaitingPulls polling;
     private final Clock clock;
     private final RingRuntime runtime;
@@ -99,7 +101,9 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
             PullProgress progress,
             QueueScanner reader,
             PullSettings settings,
+            ConsumerActivity activity,
             RingRuntime runtime) {
+        this.activity = activity;
         this.proposals = proposals;
         this.checks = checks;
         this.progress = progress;
@@ -161,6 +165,7 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
 
     private void start(Call call, PullRequest request, boolean byZone, Outcome<PullResult> outcome) {
         MessageFilter filter = checks.filter(request, call.client());
+        activity.pulls(call, request.group(), request.topic(), request.queueId(), request.offset());
         progress.commit(call, request);
         Pull pull = new Pull(call, request, filter, byZone, outcome);
         if (pull.isAtFollowerOfZone()) {

@@ -87,6 +87,11 @@ public final class Limiter {
         return meter(rate).total();
     }
 
+    /** Returns the use per second in about the last ten seconds. */
+    public double recentRate(Rate rate) {
+        return meter(rate).recentRate();
+    }
+
     public long delayedRequests() {
         return delayed.sum();
     }
@@ -108,7 +113,6 @@ public final class Limiter {
     }
 
     private QuotaBody.Usage usage(Rate rate) {
-        return new QuotaBody.Usage(
-                quota.limits().get(rate), Math.round(meter(rate).recentRate()));
+        return new QuotaBody.Usage(quota.limits().get(rate), Math.round(recentRate(rate)));
     }
 }

@@ -26,6 +26,7 @@ import io.ringmq.broker.forward.LeaderForwarder;
 import io.ringmq.broker.group.GroupFeature;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.inspect.BacklogFeature;
+import io.ringmq.broker.inspect.ExplainFeature;
 import io.ringmq.broker.inspect.InspectFeature;
 import io.ringmq.broker.lock.LockFeature;
 import io.ringmq.broker.lookup.LookupFeature;
@@ -225,9 +226,12 @@ final class RingFeatures {
 
     private @Nullable AccessFeature makeAccess(@Nullable AccessControl control) {
         RingGate.Clients clients = new RingGate.Clients(membership, new LocalAddresses(identity, group.self()));
-        return control == null
-                ? null
-                : new AccessFeature(identity, proposals, parts.users(), control, clients, runtime);
+        if (control == null) {
+            return null;
+        }
+        AccessFeature access = new AccessFeature(identity, proposals, parts.users(), control, clients, runtime);
+        access.gate().authorizer().noteDenialsIn(traffic.consumers());
+        return access;
     }
 
     private TopicResolver makeTopics(@Nullable AccessControl control) {
@@ -406,7 +410,17 @@ final class RingFeatures {
                 this::counts,
                 archive.policy(),
                 settings.effective()));
+        addExplanations();
         all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive));
+    }
+
+    private void addExplanations() {
+        ExplainFeature explanations = new ExplainFeature(
+                ring,
+                new ExplainFeature.Sources(membership, parts.pops(), parts.locks(), filters, this::counts, archive),
+                settings.retention());
+        parts.deletions().listen(explanations::deleted);
+        all.add(explanations);
     }
 
     /** Returns the handlers of all features. */

@@ -5,6 +5,7 @@ import io.ringmq.broker.call.Admission;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Operation;
+import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.compaction.RowBudget;
@@ -18,10 +19,14 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.timer.DelayedMessageRecords;
 import io.ringmq.broker.topic.CreationPolicy;
 import io.ringmq.broker.topic.TopicResolver;
+import io.ringmq.broker.traffic.ProducerActivity;
+import io.ringmq.remoting.header.LeaderFields;
+import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.Lane;
@@ -45,6 +50,8 @@ public final class SendFeature implements Feature {
     private final ProducerLimitUpdates producerLimit;
     private final LeaderForwarder forwarder;
     private final Throttle throttle;
+    private final CatalogView catalog;
+    private final ProducerActivity senders;
 
     /**
      * Creates the feature.
@@ -73,6 +80,8 @@ public final class SendFeature implements Feature {
         creations = topics.creations();
         forwarder = ring.forwarder();
         throttle = ring.throttle();
+        catalog = view;
+        senders = ring.traffic().producers();
         SendDeduplication deduplication = new SendDeduplication(ring.view().queues(), proposals.clock());
         this.limits = () -> limits.changedBy(view.changedSettings())
                 .within(view.featureLevel(), ring.group().log().segmentBytes());
@@ -121,7 +130,29 @@ public final class SendFeature implements Feature {
 
     /** Returns the operation that sends messages, on any node. It never blocks. */
     public Operation<SendRequest, SendResult> send() {
-        return forwarder.forward(RequestCode.SEND_MESSAGE_V2, sends, new SendWire());
+        Operation<SendRequest, SendResult> forwarding =
+                forwarder.forward(RequestCode.SEND_MESSAGE_V2, sends, new SendWire());
+        return (call, send, outcome) -> {
+            noteIfForwarded(call, send.topic(), send.producerGroup());
+            forwarding.run(call, send, outcome);
+        };
+    }
+
+    /** The leader counts a forwarded send, but only this node knows its client. */
+    private void noteIfForwarded(Call call, String topic, String producerGroup) {
+        if (!proposals.isLeader() && catalog.topic(topic) != null) {
+            senders.sent(call, topic, call.client().address(), producerGroup, 0, 0);
+        }
+    }
+
+    private RequestHandler notingForwarded(RequestHandler forwarding) {
+        return interceptor.apply((request, responder) -> {
+            if (!proposals.isLeader() && !LeaderFields.isRedirectable(request)) {
+                SendMessageHeader header = SendMessageHeader.parse(request);
+                noteIfForwarded(new RemotingCall(request, responder), header.topic(), header.producerGroup());
+            }
+            forwarding.handle(request, responder);
+        });
     }
 
     /**
@@ -156,9 +187,9 @@ public final class SendFeature implements Feature {
     @Override
     public void register(FeatureHandlers table) {
         RequestHandler send = SendWire.handler(sends);
-        table.on(RequestCode.SEND_MESSAGE, send, interceptor);
-        table.on(RequestCode.SEND_MESSAGE_V2, send, interceptor);
-        table.on(RequestCode.SEND_BATCH_MESSAGE, send, interceptor);
+        table.on(RequestCode.SEND_MESSAGE, send, this::notingForwarded);
+        table.on(RequestCode.SEND_MESSAGE_V2, send, this::notingForwarded);
+        table.on(RequestCode.SEND_BATCH_MESSAGE, send, this::notingForwarded);
         table.on(RequestCode.CONSUMER_SEND_MSG_BACK, SendBackWire.handler(sendBacks));
         table.on(RequestCode.RESEND_DEAD_LETTER, deadLetters::resend);
         table.on(RequestCode.DISMISS_DEAD_LETTER, deadLetters::dismiss);

@@ -11,6 +11,7 @@ import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.traffic.ProducerActivity;
 import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
@@ -29,6 +30,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
     private final SendResultFactory results;
     private final Throttle throttle;
     private final Admission writes;
+    private final ProducerActivity senders;
 
     SendOperation(
             RingServices ring,
@@ -44,6 +46,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         this.results = results;
         this.throttle = ring.throttle();
         this.writes = writes;
+        senders = ring.traffic().producers();
     }
 
     @Override
@@ -68,6 +71,13 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         if (admitted == null) {
             return;
         }
+        senders.sent(
+                call,
+                destination.topicName(),
+                send.bornHost(),
+                send.producerGroup(),
+                messages.size(),
+                send.sizeBytes());
         var applied = admitted.from(results.resultMapper(send, destination, messages, first));
         if (send.batch() != null) {
             permit.hold(costOf(routed), applied, counted -> proposals.produce(call, proposed, counted));

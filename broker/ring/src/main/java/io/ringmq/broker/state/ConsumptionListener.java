@@ -10,6 +10,6 @@ public interface ConsumptionListener {
     /** Called when a consumer commits an offset that replaces {@code before}, which is -1 if there was none. */
     default void committed(OffsetCommit commit, long before) {}
 
-    /** Called when popped messages were acknowledged. */
-    default void acknowledged(String group, String topic, int messages) {}
+    /** Called when popped messages of a topic were acknowledged. The queue may be one of its retry queues. */
+    default void acknowledged(String group, String topic, TopicQueue queue, int messages) {}
 }

@@ -52,6 +52,8 @@ public final class TrafficStats {
     private final FlowCounters storedOverflow;
     private final FlowCounters readOverflow;
     private final Histogram sizes = new Histogram(1 << 10, 4 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20);
+    private final ConsumerActivity consumers;
+    private final ProducerActivity producers;
     private final ZoneTraffic zones = new ZoneTraffic();
     private final Map<String, Map<Integer, Long>> pulled = new ConcurrentHashMap<>();
     private final FlowRanks topicRanks = new FlowRanks();
@@ -102,6 +104,9 @@ public final class TrafficStats {
         // Each of the two sets of counters gets half of the share.
         maxCounted = (int) Math.min(MAX_COUNTED, Share.STATISTICS.of(heapBytes) / 2 / COUNTED_BYTES);
         this.clock = clock;
+        long activityBytes = Share.ACTIVITY.of(heapBytes);
+        consumers = new ConsumerActivity(clock, activityBytes / 4 * 3);
+        producers = new ProducerActivity(clock, activityBytes / 4);
         storedRates = new RateMeter(clock);
         readRates = new RateMeter(clock);
         storedDays = new DayTotals(day);
@@ -185,6 +190,8 @@ public final class TrafficStats {
      * call this.
      */
     public void deleted(Set<String> topics, Set<String> groups) {
+        consumers.deleted(topics, groups);
+        producers.deleted(topics);
         topics.forEach(topic -> forget(byTopic, topicRanks, topic));
         for (String key : byGroup.keySet()) {
             int at = key.lastIndexOf('@');
@@ -219,6 +226,20 @@ public final class TrafficStats {
     /** Returns the offsets at which a group's last pulls from this replica ended, by queue id. */
     public Map<Integer, Long> pulledTo(String group, String topic) {
         return pulled.getOrDefault(groupKey(topic, group), Map.of());
+    }
+
+    /** Returns whether this replica has delivered a message of a topic to a group in about the last minute. */
+    public boolean hasDelivered(String group, String topic) {
+        FlowCounters counters = byGroup.get(groupKey(topic, group));
+        return counters != null && counters.messages().minute(clock.millis()).sum() > 0;
+    }
+
+    public ConsumerActivity consumers() {
+        return consumers;
+    }
+
+    public ProducerActivity producers() {
+        return producers;
     }
 
     public ZoneTraffic zones() {

@@ -6,6 +6,10 @@ import io.ringmq.remoting.header.DeadLetterHeaders.InspectDeadLettersHeader;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.GroupFacts;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.MessageFacts;
+import io.ringmq.server.explain.Senders;
 import io.ringmq.server.inspect.Queries.BrowseQuery;
 import io.ringmq.server.inspect.Queries.GroupQuery;
 import io.ringmq.server.inspect.Queries.ListQuery;
@@ -56,6 +60,15 @@ final class ConsoleRows {
                 limited(RequestCode.FIND_WAITING, new WaitingSearch(TOPIC, false, "k", 0, 5)),
                 row(RequestCode.LOCATE_WAITING, new WaitingLocation(TOPIC, false, 3, 4))
                         .refused(ResponseCode.QUERY_NOT_FOUND, "3"),
+                row(RequestCode.EXPLAIN_GROUP, new GroupFacts.Query("nobody")),
+                row(RequestCode.EXPLAIN_MESSAGE, new MessageFacts.Query(TOPIC, 3, ""))
+                        .refused(ResponseCode.QUERY_NOT_FOUND, "3"),
+                row(RequestCode.LIST_SENDERS, new Senders.Query(TOPIC))
+                        .wrong("topic", "none", ResponseCode.TOPIC_NOT_EXIST, "none"),
+                row(RequestCode.GET_HISTORY, new History.Query(TOPIC, ""))
+                        .wrong("topic", "none", ResponseCode.TOPIC_NOT_EXIST, "none")
+                        .wrong("consumerGroup", "g", INVALID, "either"),
+                new BadInputRow(RequestCode.INSPECT_OUTLOOK),
                 row(RequestCode.INSPECT_DEAD_LETTERS, new InspectDeadLettersHeader("g", 3))
                         .numbers("untilMs"),
                 row(RequestCode.HANDLE_DEAD_LETTERS, new HandleDeadLettersHeader("g", true, 3))

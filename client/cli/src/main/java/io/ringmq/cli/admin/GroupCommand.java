@@ -1,5 +1,7 @@
 package io.ringmq.cli.admin;
 
+import io.ringmq.cli.explain.ClusterOption;
+import io.ringmq.cli.explain.Explanations;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Confirmation;
 import io.ringmq.cli.session.Session;
@@ -20,6 +22,9 @@ import io.ringmq.client.admin.Reset;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.server.explain.Explanation;
+import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.History;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,11 +38,11 @@ import picocli.CommandLine.Parameters;
 /** Manages consumer groups and their offsets. */
 @Command(
         name = "group",
-        description = "Show the lag of consumer groups; create, change, reset and delete them.",
+        description = "Show and explain the lag of consumer groups; create, change, reset and delete them.",
         footer = {
             "",
             "Examples:",
-            "  ringmq group describe billing",
+            "  ringmq group explain billing",
             "  ringmq group reset billing orders --to 1h --dry-run",
             "  ringmq group change billing --max-retries 5"
         })
@@ -86,6 +91,27 @@ public final class GroupCommand {
     void describe(@Parameters(paramLabel = "GROUP", description = "its name") String name, @Mixin RingScope scope)
             throws IOException {
         scope.run(session, admin -> session.output().print(fields(admin.groups().describe(name))));
+    }
+
+    @Command(
+            name = "explain",
+            description = "Say why a group is stuck or behind, and how to cure it.",
+            footer = {"", "Exit code 3: the group needs attention."})
+    int explain(
+            @Parameters(paramLabel = "GROUP", description = "its name") String name,
+            @Option(names = "--all-queues", description = "list more than the first 32 queues") boolean allQueues,
+            @Mixin ClusterOption cluster)
+            throws IOException {
+        Explanation explanation = cluster.run(session, "group", rings -> GroupExplainer.explain(rings, name, true));
+        new Explanations(session.output()).print(explanation, allQueues);
+        return explanation.healthy() ? 0 : CliException.NOT_YET;
+    }
+
+    @Command(name = "history", description = "Show the rate and the lag of a group in the last hour.")
+    void history(@Parameters(paramLabel = "GROUP", description = "its name") String name, @Mixin ClusterOption cluster)
+            throws IOException {
+        History history = cluster.run(session, "group", rings -> History.of(rings, new History.Query("", name)));
+        new Explanations(session.output()).print(history, "outPerSecond");
     }
 
     private static Fields fields(GroupDescription group) {

@@ -1,13 +1,21 @@
 package io.ringmq.cli.admin;
 
+import io.ringmq.cli.explain.ClusterRings;
+import io.ringmq.cli.explain.Explanations;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.Fields;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.client.admin.Messages;
 import io.ringmq.client.admin.StoredMessage;
+import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.Story;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Finds stored messages. */
+/** Finds stored messages, and tells their stories. */
 @Command(
         name = "message",
-        description = "Find messages by id or by key.",
+        description = "Find messages by id or by key, and tell where they went.",
         footer = {
             "",
             "Examples:",
@@ -27,6 +35,9 @@ import picocli.CommandLine.Parameters;
             "  ringmq message orders --id ID --json | ringmq produce orders --json"
         })
 public final class MessageCommand implements Callable<Integer> {
+    /** Each story costs requests to every ring. */
+    private static final int MAX_STORIES = 5;
+
     private final Session session;
 
     @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "the topic; not needed with an offset id")
@@ -53,6 +64,9 @@ public final class MessageCommand implements Callable<Integer> {
     @Option(names = "--until", paramLabel = "TIME", description = "with --key: stored until")
     private @Nullable Instant until;
 
+    @Option(names = "--group", paramLabel = "GROUP", description = "tell only what has become of it in this group")
+    private String group = "";
+
     @Mixin
     private RingScope scope = new RingScope();
 
@@ -63,7 +77,13 @@ public final class MessageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Function<Messages, List<StoredMessage>> search = search();
-        scope.run(session, admin -> print(search.apply(admin.messages())));
+        scope.run(session, admin -> {
+            List<StoredMessage> found = search.apply(admin.messages());
+            if (found.isEmpty()) {
+                throw notFound(printPending());
+            }
+            print(found, stories(found));
+        });
         return 0;
     }
 
@@ -104,22 +124,87 @@ public final class MessageCommand implements Callable<Integer> {
                 || topic.equals(message.queue().topic());
     }
 
-    private void print(List<StoredMessage> messages) {
-        Output output = session.output();
-        if (messages.isEmpty()) {
-            throw new CliException(
-                    topic == null
-                            ? "no message has the offset id " + id + output.scope()
-                                    + "; to search by the id returned to the producer, name the topic"
-                            : "topic " + topic + " has no message with "
-                                    + (key == null ? "the id " + id : "the key " + key) + output.scope()
-                                    + "; it may be deleted by retention, only in the archive, or timed and not yet due");
+    /** A ring of an earlier release tells no story, and its messages are printed all the same. */
+    private List<Story> stories(List<StoredMessage> messages) throws IOException {
+        try {
+            return ClusterRings.run(session, scope.cluster(), null, "message", rings -> {
+                MessageExplainer explainer = new MessageExplainer(rings);
+                return messages.stream()
+                        .limit(MAX_STORIES)
+                        .map(message -> explainer.stored(
+                                message.queue().brokerName(),
+                                message.queue().topic().equals(TopicNames.SCHEDULE)
+                                        ? message.topic()
+                                        : message.queue().topic(),
+                                MessageIds.decode(message.offsetMessageId()).physicalOffset(),
+                                group))
+                        .toList();
+            });
+        } catch (CliException e) {
+            session.output().note("What has become of the message is unknown: " + e.getMessage());
+            return List.of();
         }
+    }
+
+    /** Prints the stories of the matching messages that are not in their topic yet, and returns whether there are any. */
+    private boolean printPending() throws IOException {
+        String inTopic = topic;
+        String search = key == null ? String.valueOf(id).strip() : key;
+        List<Story> stories = inTopic == null
+                ? List.of()
+                : ClusterRings.run(
+                        session,
+                        scope.cluster(),
+                        null,
+                        "message",
+                        rings -> new MessageExplainer(rings).pending(inTopic, search));
+        Output output = session.output();
+        for (Story story : stories) {
+            if (output.isJson()) {
+                output.json(Map.of("story", Explanations.asJson(story)));
+            } else {
+                output.print(new Fields()
+                        .with("topic", story.topic())
+                        .with("ring", story.ring())
+                        .with("id", story.id()));
+                new Explanations(output).print(story);
+            }
+        }
+        return !stories.isEmpty();
+    }
+
+    private CliException notFound(boolean isPending) {
+        String rings = session.output().scope();
+        if (topic == null) {
+            return new CliException("no message has the offset id " + id + rings
+                    + "; to search by the id returned to the producer, name the topic");
+        }
+        return new CliException(
+                "topic " + topic + " has no message with " + (key == null ? "the id " + id : "the key " + key) + rings
+                        + (isPending
+                                ? " yet; it waits for its delivery time or its transaction"
+                                : "; it may be deleted by retention, only in the archive, recalled, or rolled back"));
+    }
+
+    private void print(List<StoredMessage> messages, List<Story> stories) {
+        Output output = session.output();
         for (int i = 0; i < messages.size(); i++) {
-            if (i > 0 && !output.isJson()) {
+            Fields fields = MessageFields.of(messages.get(i), output.isJson());
+            Story story = i < stories.size() ? stories.get(i) : null;
+            if (output.isJson()) {
+                output.print(story == null ? fields : fields.with("story", Explanations.asJson(story)));
+                continue;
+            }
+            if (i > 0) {
                 output.line("");
             }
-            output.print(MessageFields.of(messages.get(i), output.isJson()));
+            output.print(fields);
+            if (story != null) {
+                new Explanations(output).print(story);
+            }
+        }
+        if (messages.size() > MAX_STORIES && !stories.isEmpty()) {
+            output.note("Only the newest " + MAX_STORIES + " messages have their story; ask for another with --id.");
         }
         if (messages.size() == Messages.MAX_FOUND) {
             output.note("There may be older ones; continue with --until "

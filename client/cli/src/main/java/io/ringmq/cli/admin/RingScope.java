@@ -37,6 +37,11 @@ final class RingScope {
             description = "the cluster; required if the nameservers serve several")
     private @Nullable String cluster;
 
+    @Nullable
+    String cluster() {
+        return cluster;
+    }
+
     interface AdminTask {
         void run(Admin admin) throws IOException;
     }

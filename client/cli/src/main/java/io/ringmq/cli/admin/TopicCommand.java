@@ -1,5 +1,7 @@
 package io.ringmq.cli.admin;
 
+import io.ringmq.cli.explain.ClusterOption;
+import io.ringmq.cli.explain.Explanations;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Confirmation;
 import io.ringmq.cli.session.Session;
@@ -16,6 +18,8 @@ import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.TopicSummary;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.Senders;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,6 +126,20 @@ public final class TopicCommand {
                 ringSettings.writable(),
                 ringSettings.attributes()));
         return table;
+    }
+
+    @Command(name = "senders", description = "Show who has sent to a topic in the last hour.")
+    void senders(@Parameters(paramLabel = "TOPIC", description = "its name") String name, @Mixin ClusterOption cluster)
+            throws IOException {
+        Senders senders = cluster.run(session, "topic", rings -> Senders.of(rings, name));
+        new Explanations(session.output()).print(senders, name);
+    }
+
+    @Command(name = "history", description = "Show the rate of a topic and the lag of its groups in the last hour.")
+    void history(@Parameters(paramLabel = "TOPIC", description = "its name") String name, @Mixin ClusterOption cluster)
+            throws IOException {
+        History history = cluster.run(session, "topic", rings -> History.of(rings, new History.Query(name, "")));
+        new Explanations(session.output()).print(history, "inPerSecond");
     }
 
     @Command(name = "create", description = "Create topics, or extend them to the rings that lack them.")

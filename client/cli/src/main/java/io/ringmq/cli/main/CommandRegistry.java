@@ -11,6 +11,7 @@ import io.ringmq.cli.admin.TopicCommand;
 import io.ringmq.cli.admin.UserCommand;
 import io.ringmq.cli.cluster.ClusterCommand;
 import io.ringmq.cli.consume.ConsumeCommand;
+import io.ringmq.cli.explain.DoctorCommand;
 import io.ringmq.cli.migrate.MigrateCommand;
 import io.ringmq.cli.produce.ProduceCommand;
 import io.ringmq.cli.profile.ProfileCommand;
@@ -33,6 +34,7 @@ final class CommandRegistry {
             "quota",
             "setting",
             "cluster",
+            "doctor",
             "backup",
             "migrate",
             "profile",
@@ -60,6 +62,7 @@ final class CommandRegistry {
             case "quota" -> new QuotaCommand(session);
             case "setting" -> new SettingCommand(session);
             case "cluster" -> ClusterCommand.create(session);
+            case "doctor" -> new DoctorCommand(session);
             case "migrate" -> MigrateCommand.create(session);
             case "profile" -> new ProfileCommand(session);
             case "completion" -> new CompletionCommand(session);

@@ -27,6 +27,8 @@ final class ToolQueries {
             RequestCode.CONSUME_MESSAGE_DIRECTLY,
             RequestCode.DESCRIBE_TABLE,
             RequestCode.FIND_WAITING,
+            RequestCode.EXPLAIN_GROUP,
+            RequestCode.EXPLAIN_MESSAGE,
             RequestCode.GET_ALL_CONSUMER_OFFSET,
             RequestCode.GET_ALL_DELAY_OFFSET,
             RequestCode.GET_ALL_MESSAGE_REQUEST_MODE,
@@ -40,6 +42,7 @@ final class ToolQueries {
             RequestCode.GET_CONSUMER_RUNNING_INFO,
             RequestCode.GET_CONSUME_STATS,
             RequestCode.GET_EARLIEST_MSG_STORETIME,
+            RequestCode.GET_HISTORY,
             RequestCode.GET_PRODUCER_CONNECTION_LIST,
             RequestCode.GET_REPLICA_STATUS,
             RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
@@ -48,6 +51,7 @@ final class ToolQueries {
             RequestCode.GET_TOPIC_STATS_INFO,
             RequestCode.INSPECT_DEAD_LETTERS,
             RequestCode.INSPECT_GROUP,
+            RequestCode.INSPECT_OUTLOOK,
             RequestCode.INSPECT_REPLICA,
             RequestCode.INSPECT_SETTINGS,
             RequestCode.INSPECT_TOPIC,
@@ -56,6 +60,7 @@ final class ToolQueries {
             RequestCode.LIST_CLIENTS,
             RequestCode.LIST_GROUPS,
             RequestCode.LIST_QUOTAS,
+            RequestCode.LIST_SENDERS,
             RequestCode.LIST_TABLES,
             RequestCode.LIST_TIMERS,
             RequestCode.LIST_TOPICS,
@@ -151,6 +156,9 @@ final class ToolQueries {
         put(fields, "TOPIC_PUT_NUMS", "statsName");
         if (code == RequestCode.BROWSE_TOPIC) {
             put(fields, random.nextBoolean() ? -1 : position, "after");
+        }
+        if (code == RequestCode.GET_HISTORY) {
+            put(fields, "", random.nextBoolean() ? "topic" : "consumerGroup");
         }
         for (String flag :
                 List.of("ages", "deadLetters", "descending", "isOrder", "newest", "system", "transactions")) {

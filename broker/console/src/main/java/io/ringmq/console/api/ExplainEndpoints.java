@@ -1,0 +1,92 @@
+package io.ringmq.console.api;
+
+import io.ringmq.admin.cluster.RingStatus;
+import io.ringmq.admin.doctor.Checkup;
+import io.ringmq.admin.doctor.Doctor;
+import io.ringmq.console.cluster.ApiException;
+import io.ringmq.console.cluster.ClusterView;
+import io.ringmq.console.cluster.RequestScopedClient;
+import io.ringmq.server.explain.ExplainException;
+import io.ringmq.server.explain.Explanation;
+import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.Senders;
+import io.ringmq.server.explain.Story;
+import io.ringmq.server.http.HttpResponse;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The endpoints that explain groups, messages, topics and the cluster, as the command line does. */
+final class ExplainEndpoints {
+    private final ClusterView cluster;
+
+    ExplainEndpoints(ClusterView cluster) {
+        this.cluster = cluster;
+    }
+
+    static Explanation group(RequestScopedClient client, Parameters params) {
+        return answer(client, "group", () -> GroupExplainer.explain(client.rings(), params.text("name"), true));
+    }
+
+    static Story story(RequestScopedClient client, Parameters params) {
+        return answer(
+                client,
+                "message",
+                () -> new MessageExplainer(client.rings())
+                        .stored(
+                                params.text("ring"),
+                                params.text("topic"),
+                                params.number("position", 0, Long.MAX_VALUE),
+                                params.text("group", "")));
+    }
+
+    static List<Story> pending(RequestScopedClient client, Parameters params) {
+        return answer(
+                client,
+                "topic",
+                () -> new MessageExplainer(client.rings()).pending(params.text("topic"), params.text("search")));
+    }
+
+    static Senders senders(RequestScopedClient client, Parameters params) {
+        return answer(client, "topic", () -> Senders.of(client.rings(), params.text("name")));
+    }
+
+    static History topicHistory(RequestScopedClient client, Parameters params) {
+        return answer(client, "topic", () -> History.of(client.rings(), new History.Query(params.text("name"), "")));
+    }
+
+    static History groupHistory(RequestScopedClient client, Parameters params) {
+        return answer(client, "group", () -> History.of(client.rings(), new History.Query("", params.text("name"))));
+    }
+
+    Checkup doctor(RequestScopedClient client, Parameters params) {
+        return examine(client).checkup();
+    }
+
+    HttpResponse bundle(RequestScopedClient client, Parameters params) {
+        return HttpResponse.of(200, "application/zip", examine(client).bundle())
+                .withHeader("Content-Disposition", "attachment; filename=\"ringmq-doctor.zip\"");
+    }
+
+    private Doctor examine(RequestScopedClient client) {
+        List<RingStatus> statuses =
+                client.topologyWithReplicas(RingReport.MAX_AGE_MS).rings();
+        return answer(
+                client,
+                "cluster",
+                () -> new Doctor(client.rings(), cluster.localNode().key() == null ? null : statuses, cluster.clock()));
+    }
+
+    private static <T> T answer(RequestScopedClient client, String kind, Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (ExplainException e) {
+            throw switch (e.reason()) {
+                case NOT_FOUND -> client.topology().notFound(kind, String.valueOf(e.getMessage()));
+                case FORBIDDEN -> ApiException.forbidden(e.getMessage());
+                case UNAVAILABLE -> ApiException.unavailable(e.getMessage());
+            };
+        }
+    }
+}

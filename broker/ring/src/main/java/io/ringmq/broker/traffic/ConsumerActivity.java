@@ -1,0 +1,330 @@
+package io.ringmq.broker.traffic;
+
+import io.ringmq.broker.call.Call;
+import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.ClientWorkers;
+import io.ringmq.broker.state.TopicQueue;
+import io.ringmq.server.access.Right;
+import io.ringmq.server.explain.GroupFacts;
+import io.ringmq.server.explain.GroupFacts.Denial;
+import io.ringmq.server.explain.GroupFacts.QueueRead;
+import io.ringmq.server.explain.GroupFacts.Reader;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers which connections have read the queues of groups on this replica, and when the groups last made progress.
+ * None of it is replicated, and it serves only to explain groups and messages. Thread-safe.
+ */
+public final class ConsumerActivity {
+    /** The heap size of an entry with its key and an address, apart from names, which take a byte for each character. */
+    private static final int ENTRY_BYTES = 280;
+
+    private static final int MAX_RANGES = 16;
+    private static final int RANGE_BYTES = 96;
+    private static final int MAX_ID_CHARS = 255;
+
+    /** A commit names the reader of a queue only after this time without a read. A former reader commits once more. */
+    private static final long READ_OUTWEIGHS_MS = 30_000;
+
+    private static final long DENIAL_MS = 600_000;
+    private static final int MAX_DENIALS = 10;
+
+    private final Clock clock;
+    private final RecentEntries<Key, Reads> queues;
+    private final RecentEntries<Key, Receivers> receivers;
+    private final RecentEntries<String, Client> clients;
+    private final RecentEntries<DenialKey, Refused> denials;
+
+    private record Key(String group, String topic, int queueId) {
+        static Key of(String group) {
+            return new Key(group, "", GroupFacts.ANY_QUEUE);
+        }
+
+        int heapBytes() {
+            return ENTRY_BYTES + group.length() + topic.length();
+        }
+    }
+
+    private record DenialKey(String group, String user, String address, Right right) {}
+
+    /** The fields are not updated together, which at worst mixes two readers for a moment. */
+    private static final class Reads extends RecentEntries.Entry {
+        volatile @Nullable String address;
+        volatile long sinceMs;
+        volatile long readMs;
+        volatile long offset;
+        volatile long progressMs = Long.MIN_VALUE;
+
+        Reads(Key key, long nowMs) {
+            super(key.heapBytes(), nowMs);
+        }
+
+        void readBy(String reader, long nowMs) {
+            if (!reader.equals(address)) {
+                sinceMs = nowMs;
+                offset = 0;
+                address = reader;
+            }
+            readMs = nowMs;
+        }
+    }
+
+    /** The connections that have popped a queue, by the first offset of each run. An empty address is unknown. */
+    private static final class Receivers extends RecentEntries.Entry {
+        private final TreeMap<Long, String> runs = new TreeMap<>();
+
+        Receivers(Key key, long nowMs) {
+            super(key.heapBytes() + MAX_RANGES * RANGE_BYTES, nowMs);
+        }
+
+        /** The oldest runs are kept, because a message that is stuck is among them. */
+        synchronized void add(long startOffset, String address, long unfinishedOffset) {
+            runs.tailMap(startOffset, true).clear();
+            Long needed = runs.floorKey(unfinishedOffset);
+            if (needed != null) {
+                runs.headMap(needed).clear();
+            }
+            String next = runs.size() >= MAX_RANGES - 1 ? "" : address;
+            if (runs.isEmpty() || !runs.lastEntry().getValue().equals(next)) {
+                runs.put(startOffset, next);
+            }
+        }
+
+        synchronized @Nullable String at(long offset) {
+            Map.Entry<Long, String> run = runs.floorEntry(offset);
+            return run == null || run.getValue().isEmpty() ? null : run.getValue();
+        }
+    }
+
+    private static final class Client extends RecentEntries.Entry {
+        final @Nullable String id;
+        final long firstMs;
+        final boolean isStock;
+        volatile @Nullable Boolean open;
+
+        Client(@Nullable String id, @Nullable Boolean open, boolean isStock, long nowMs) {
+            super(ENTRY_BYTES + (id == null ? 0 : 2 * id.length()), nowMs);
+            this.id = id;
+            this.isStock = isStock;
+            firstMs = nowMs;
+            this.open = open;
+        }
+    }
+
+    private static final class Refused extends RecentEntries.Entry {
+        final BooleanSupplier persists;
+
+        Refused(DenialKey key, BooleanSupplier persists, long nowMs) {
+            super(
+                    2 * ENTRY_BYTES
+                            + 2
+                                    * (key.group.length()
+                                            + key.user.length()
+                                            + key.right.name().length()),
+                    nowMs);
+            this.persists = persists;
+        }
+    }
+
+    ConsumerActivity(Clock clock, long maxBytes) {
+        this.clock = clock;
+        queues = new RecentEntries<>(maxBytes / 100 * 50);
+        receivers = new RecentEntries<>(maxBytes / 100 * 30);
+        clients = new RecentEntries<>(maxBytes / 100 * 17);
+        denials = new RecentEntries<>(maxBytes / 100 * 3);
+    }
+
+    /** Records a valid pull, whose consumer has received the messages before its offset. */
+    public void pulls(Call call, String group, String topic, int queueId, long offset) {
+        long nowMs = clock.millis();
+        Reads reads = reads(new Key(group, topic, queueId), nowMs);
+        reads.readBy(client(call, nowMs), nowMs);
+        reads.offset = offset;
+    }
+
+    /** Records a valid pop. */
+    public void pops(Call call, String group) {
+        long nowMs = clock.millis();
+        reads(Key.of(group), nowMs).readBy(client(call, nowMs), nowMs);
+    }
+
+    /**
+     * Records the messages that a pop has received from one queue.
+     *
+     * @param unfinishedOffset the oldest message of the queue that the group has not finished
+     */
+    public void popped(Call call, String group, TopicQueue queue, long startOffset, long unfinishedOffset) {
+        long nowMs = clock.millis();
+        Key key = new Key(group, queue.topic(), queue.queueId());
+        String address = client(call, nowMs);
+        reads(key, nowMs).readBy(address, nowMs);
+        Receivers known = receivers.get(key);
+        Receivers runs = known == null ? receivers.add(key, new Receivers(key, nowMs)) : known;
+        runs.lastMs = nowMs;
+        runs.add(startOffset, address, unfinishedOffset);
+    }
+
+    /** Records a commit. A stock consumer whose buffer is full stops pulling, but goes on committing its queues. */
+    public void commits(Call call, String group, String topic, int queueId) {
+        long nowMs = clock.millis();
+        Key key = new Key(group, topic, queueId);
+        Reads known = queues.get(key);
+        if (known == null || known.address == null || nowMs - known.readMs > READ_OUTWEIGHS_MS) {
+            reads(key, nowMs).readBy(ClientWorkers.originOf(call).connection(), nowMs);
+        }
+    }
+
+    /** Records that a commit has advanced a queue's offset. */
+    public void advanced(String group, String topic, int queueId) {
+        long nowMs = clock.millis();
+        reads(new Key(group, topic, queueId), nowMs).progressMs = nowMs;
+    }
+
+    /** Records that popped messages of a queue were acknowledged. */
+    public void acknowledged(String group, String topic, int queueId) {
+        advanced(group, topic, queueId);
+        advanced(group, "", GroupFacts.ANY_QUEUE);
+    }
+
+    /**
+     * Records that an authenticated user was refused a request of a group.
+     *
+     * @param persists whether the user still lacks the right
+     */
+    public void denied(String group, String user, String address, Right right, BooleanSupplier persists) {
+        long nowMs = clock.millis();
+        DenialKey key = new DenialKey(group, user, address, right);
+        denials.add(key, new Refused(key, persists, nowMs)).lastMs = nowMs;
+    }
+
+    private Reads reads(Key key, long nowMs) {
+        Reads known = queues.get(key);
+        Reads reads = known == null ? queues.add(key, new Reads(key, nowMs)) : known;
+        reads.lastMs = nowMs;
+        return reads;
+    }
+
+    private String client(Call call, long nowMs) {
+        String address = ClientWorkers.originOf(call).connection();
+        Client known = clients.get(address);
+        if (known == null) {
+            String id = call.client().clientId();
+            known = clients.add(
+                    address,
+                    new Client(
+                            id == null || id.length() > MAX_ID_CHARS ? null : id,
+                            address.equals(call.client().hostAndPort())
+                                    ? call.client().isOpen()
+                                    : null,
+                            id == null && call.mayBeForwarded(),
+                            nowMs));
+        } else if (Boolean.FALSE.equals(known.open) && call.client().isOpen()) {
+            known.open = true;
+        }
+        known.lastMs = nowMs;
+        return address;
+    }
+
+    public void disconnected(ClientEndpoint endpoint) {
+        Client client = clients.get(endpoint.hostAndPort());
+        if (client != null) {
+            client.open = false;
+        }
+    }
+
+    void deleted(Set<String> topics, Set<String> groups) {
+        Predicate<Key> isDeleted = key -> topics.contains(key.topic) || groups.contains(key.group);
+        queues.removeIf(isDeleted);
+        receivers.removeIf(isDeleted);
+    }
+
+    /** Returns the last read of each queue of a group. */
+    public List<QueueRead> reads(String group) {
+        long nowMs = clock.millis();
+        List<QueueRead> found = new ArrayList<>();
+        queues.forEach((key, reads) -> {
+            String address = reads.address;
+            if (address != null && key.group.equals(group)) {
+                found.add(new QueueRead(key.topic, key.queueId, address, nowMs - reads.readMs, nowMs - reads.sinceMs));
+            }
+        });
+        return found;
+    }
+
+    /** Returns what is known about a connection that has asked for messages, or null. */
+    public @Nullable Reader reader(String address) {
+        Client client = clients.get(address);
+        long nowMs = clock.millis();
+        return client == null
+                ? null
+                : new Reader(address, client.id, nowMs - client.firstMs, nowMs - client.lastMs, client.open);
+    }
+
+    /** Returns the connection that has popped a message, or null if that is unknown. */
+    public @Nullable String receiverOf(String group, String topic, int queueId, long offset) {
+        Receivers runs = receivers.get(new Key(group, topic, queueId));
+        return runs == null ? null : runs.at(offset);
+    }
+
+    /** Returns the connection that has pulled beyond a message, or null if there is none. */
+    public @Nullable String pullerOf(String group, String topic, int queueId, long offset) {
+        Reads reads = queues.get(new Key(group, topic, queueId));
+        String address = reads == null || reads.offset <= offset ? null : reads.address;
+        Client client = address == null ? null : clients.get(address);
+        return client == null || Boolean.FALSE.equals(client.open) ? null : address;
+    }
+
+    /**
+     * Returns the time since a group's progress in a queue, or with {@link GroupFacts#ANY_QUEUE} and no topic since its
+     * last acknowledgement. If entries are being dropped, that progress may be forgotten, and the result is 0.
+     */
+    public long stillMs(String group, String topic, int queueId, long maxMs) {
+        Reads reads = queues.get(new Key(group, topic, queueId));
+        long nowMs = clock.millis();
+        if (reads == null || reads.progressMs == Long.MIN_VALUE) {
+            return queues.hasDroppedSince(nowMs - 2 * GroupFacts.BEHIND_MS) ? 0 : maxMs;
+        }
+        return Math.min(maxMs, nowMs - reads.progressMs);
+    }
+
+    /** Returns the recent refusals of a group's requests whose cause persists. */
+    public List<Denial> denials(String group) {
+        long nowMs = clock.millis();
+        List<Denial> found = new ArrayList<>();
+        denials.forEach((key, refused) -> {
+            if (key.group.equals(group)
+                    && nowMs - refused.lastMs < DENIAL_MS
+                    && found.size() < MAX_DENIALS
+                    && refused.persists.getAsBoolean()) {
+                found.add(new Denial(
+                        key.user,
+                        key.address,
+                        Right.displayName(key.right.actions().get(0)),
+                        key.right.resource(),
+                        nowMs - refused.lastMs));
+            }
+        });
+        return found;
+    }
+
+    /** Returns whether a stock remoting client has asked for messages within a time. */
+    public boolean hasStockClients(long withinMs) {
+        long sinceMs = clock.millis() - withinMs;
+        AtomicBoolean found = new AtomicBoolean();
+        clients.forEach((address, client) -> found.compareAndSet(false, client.isStock && client.lastMs >= sinceMs));
+        return found.get();
+    }
+
+    long heapBytes() {
+        return queues.bytes() + receivers.bytes() + clients.bytes() + denials.bytes();
+    }
+}

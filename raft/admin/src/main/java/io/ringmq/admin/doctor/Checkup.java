@@ -1,0 +1,28 @@
+package io.ringmq.admin.doctor;
+
+import io.ringmq.server.explain.Finding;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The result of a check of a cluster.
+ *
+ * @param healthy whether no finding needs attention
+ * @param findings the most severe first
+ */
+public record Checkup(boolean healthy, List<Finding> findings) {
+    static Checkup of(Stream<Finding> findings) {
+        List<Finding> sorted = findings.distinct()
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
+        return new Checkup(sorted.stream().noneMatch(Finding::needsAttention), sorted);
+    }
+
+    /** Returns the result without the findings that have one of these codes. */
+    public Checkup ignoring(Set<String> codes) {
+        return of(findings.stream()
+                .filter(finding -> !codes.contains(finding.text().code())));
+    }
+}

@@ -1,0 +1,218 @@
+package io.ringmq.admin.doctor;
+
+import io.ringmq.admin.cluster.RingStatus;
+import io.ringmq.remoting.Release;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ConnectionFailedException;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.Cause;
+import io.ringmq.server.explain.Draft;
+import io.ringmq.server.explain.ExplainException;
+import io.ringmq.server.explain.Explanation;
+import io.ringmq.server.explain.Finding;
+import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.Outlook;
+import io.ringmq.server.explain.Replies;
+import io.ringmq.server.explain.Replies.Reply;
+import io.ringmq.server.explain.Rings;
+import io.ringmq.server.explain.Rings.Ring;
+import io.ringmq.server.inspect.QueryResults;
+import io.ringmq.server.inspect.RecordJson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** One check of a cluster, with the evidence that it has gathered. Creating it blocks for some seconds. */
+public final class Doctor {
+    private final Rings rings;
+    private final List<Ring> all;
+    private final @Nullable List<RingStatus> statuses;
+    private final Clock clock;
+    private final List<Draft> drafts = new ArrayList<>();
+    private final List<TimedOutlook> outlooks = new ArrayList<>();
+    private final List<Explanation> explanations = new ArrayList<>();
+    private final Set<String> silent = new HashSet<>();
+
+    /** An outlook, which its node made between two times of the local clock. */
+    record TimedOutlook(String ring, Outlook outlook, long sentMs, long receivedMs) {}
+
+    private record TimedReply(Reply reply, long sentMs, long receivedMs) {}
+
+    /**
+     * Checks a cluster.
+     *
+     * @param statuses the status of each ring; null without the admin key, which that needs
+     * @throws ExplainException if the user may not see the whole cluster
+     */
+    public Doctor(Rings rings, @Nullable List<RingStatus> statuses, Clock clock) {
+        this.rings = rings;
+        this.statuses = statuses;
+        this.clock = clock;
+        all = rings.all();
+        readOutlooks();
+        drafts.addAll(OutlookChecks.of(outlooks));
+        if (statuses == null) {
+            drafts.add(notChecked(
+                    "replicas, backups, certificates, zones and releases, which need the admin key (--key-file)"));
+        } else {
+            statuses.forEach(ring -> drafts.addAll(StatusChecks.of(ring, clock.instant())));
+        }
+        explainGroups();
+    }
+
+    private static Draft notChecked(String what) {
+        return Cause.NOT_CHECKED.with("detail", what);
+    }
+
+    private void readOutlooks() {
+        List<TimedReply> replies = all.stream()
+                .flatMap(ring -> ring.replicas().stream().map(address -> requestOutlook(ring.name(), address)))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList();
+        new Replies(replies.stream().map(TimedReply::reply).toList())
+                .requireAllowed()
+                .problems()
+                .forEach(problem -> drafts.add(notChecked(problem)));
+        replies.stream()
+                .filter(timed -> timed.reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE)
+                .forEach(timed -> silent.add(timed.reply.address()));
+        replies.stream()
+                .filter(timed -> timed.reply.succeeded())
+                .forEach(timed -> outlooks.add(new TimedOutlook(
+                        timed.reply.ring(), timed.reply.decode(Outlook.class), timed.sentMs, timed.receivedMs)));
+        all.stream()
+                .filter(ring ->
+                        outlooks.stream().noneMatch(timed -> timed.ring.equals(ring.name()) && timed.outlook.leads()))
+                .forEach(ring ->
+                        drafts.add(notChecked("the groups of " + ring.name() + ", whose leader has not responded")));
+    }
+
+    private CompletableFuture<TimedReply> requestOutlook(String ring, String address) {
+        long sentMs = clock.millis();
+        return Replies.send(rings, ring, address, Command.request(RequestCode.INSPECT_OUTLOOK, Map.of()))
+                .thenApply(reply -> new TimedReply(reply, sentMs, clock.millis()));
+    }
+
+    /** The replicas that time out for one group would do so for each, so the groups are explained without them. */
+    private void explainGroups() {
+        List<String> behind = outlooks.stream()
+                .flatMap(timed -> timed.outlook.behind().stream())
+                .distinct()
+                .toList();
+        if (behind.size() > Outlook.MAX_GROUPS || outlooks.stream().anyMatch(timed -> !timed.outlook.complete())) {
+            drafts.add(notChecked(
+                    "some of the groups that are behind, since there are too many; see 'ringmq group list'"));
+        }
+        Rings responding = new RespondingRings(rings, all, silent);
+        for (String group : behind.subList(0, Math.min(behind.size(), Outlook.MAX_GROUPS))) {
+            try {
+                explanations.add(GroupExplainer.explain(responding, group, false));
+            } catch (ExplainException e) {
+                if (e.reason() != ExplainException.Reason.NOT_FOUND) {
+                    drafts.add(notChecked("group " + group + ": " + e.getMessage()));
+                }
+            }
+        }
+    }
+
+    private record RespondingRings(Rings rings, List<Ring> all, Set<String> silent) implements Rings {
+        @Override
+        public CompletableFuture<Command> invoke(String address, Command request) {
+            return silent.contains(address)
+                    ? CompletableFuture.failedFuture(new ConnectionFailedException("no response from " + address))
+                    : rings.invoke(address, request);
+        }
+    }
+
+    public Checkup checkup() {
+        Stream<Finding> ofGroups = explanations.stream()
+                .flatMap(explanation -> explanation.findings().stream()
+                        .filter(Doctor::concernsGroup)
+                        .limit(1))
+                .map(Doctor::leadingToExplanation);
+        return Checkup.of(Stream.concat(
+                drafts.stream().sorted(Comparator.comparing(Draft::cause)).map(Draft::toFinding), ofGroups));
+    }
+
+    private static boolean concernsGroup(Finding finding) {
+        return finding.needsAttention()
+                && !Set.of(Cause.RING_UNAVAILABLE.code(), Cause.RING_TOO_OLD.code())
+                        .contains(finding.text().code());
+    }
+
+    private static Finding leadingToExplanation(Finding finding) {
+        return new Finding(
+                finding.severity(),
+                finding.text(),
+                finding.cure(),
+                "ringmq group explain " + Cause.shellWord(String.valueOf(finding.group())),
+                finding.group(),
+                null);
+    }
+
+    /** Returns a ZIP file with the findings and their evidence. It has names and addresses, but no secret and no message body. */
+    public byte[] bundle() {
+        Map<String, Object> files = new LinkedHashMap<>();
+        files.put(
+                "about.json",
+                new TreeMap<>(
+                        Map.of("release", Release.VERSION, "at", clock.instant().toString())));
+        files.put("findings.json", checkup());
+        files.put("rings.json", all);
+        files.put(
+                "replicas.json",
+                statuses == null
+                        ? List.of()
+                        : statuses.stream().flatMap(RingStatus::statuses).toList());
+        files.put("outlooks.json", outlooks);
+        files.put("groups.json", explanations);
+        Replies settings = Replies.ofReplicas(
+                new RespondingRings(rings, all, silent), all, Command.request(RequestCode.INSPECT_SETTINGS, Map.of()));
+        files.put(
+                "settings.json",
+                settings.succeeded().map(Doctor::changedSettings).toList());
+        return zip(files);
+    }
+
+    private record NodeSettings(String ring, String node, Map<String, String> settings) {}
+
+    /** Settings name the files of secrets, and never hold one. */
+    private static NodeSettings changedSettings(Reply reply) {
+        QueryResults.Configuration configuration = reply.decode(QueryResults.Configuration.class);
+        Map<String, String> changed = new TreeMap<>();
+        configuration.settings().stream()
+                .filter(setting -> !setting.source().equals("default"))
+                .forEach(setting -> changed.put(setting.key(), setting.value()));
+        return new NodeSettings(reply.ring(), configuration.node(), changed);
+    }
+
+    private static byte[] zip(Map<String, Object> files) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, Object> file : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                zip.write(RecordJson.encode(file.getValue()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory failed", e);
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,99 @@
+package io.ringmq.admin.doctor;
+
+import io.ringmq.admin.doctor.Doctor.TimedOutlook;
+import io.ringmq.server.explain.Cause;
+import io.ringmq.server.explain.Draft;
+import io.ringmq.server.explain.Outlook;
+import io.ringmq.server.explain.Outlook.Usage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Judges what the replicas see coming: full disks and budgets, expiring backlogs, clocks and clients. */
+final class OutlookChecks {
+    private static final int NEARLY_FULL_PERCENT = 90;
+    private static final long MAX_CLOCK_DIFFERENCE_MS = 2_000;
+
+    private OutlookChecks() {}
+
+    static List<Draft> of(List<TimedOutlook> outlooks) {
+        List<Draft> found = new ArrayList<>();
+        Set<String> nodes = new HashSet<>();
+        for (TimedOutlook timed : outlooks) {
+            Outlook outlook = timed.outlook();
+            Usage disk = outlook.disk();
+            if (disk != null && nodes.add(outlook.node())) {
+                usage(disk, Cause.DISK_NEARLY_FULL, Cause.DISK_FILLS)
+                        .ifPresent(draft -> found.add(draft.with("node", outlook.node())));
+            }
+            if (outlook.leads()) {
+                outlook.budgets()
+                        .forEach(budget -> usage(budget, Cause.BUDGET_NEARLY_FULL, Cause.BUDGET_FILLS)
+                                .ifPresent(
+                                        draft -> found.add(draft.with("ring", timed.ring(), "budget", budget.name()))));
+            }
+            outlook.expiring()
+                    .forEach(backlog -> found.add(Cause.BACKLOG_EXPIRES.with(
+                            "group",
+                            backlog.group(),
+                            "topic",
+                            backlog.topic(),
+                            "messages",
+                            backlog.lag(),
+                            "remaining",
+                            Duration.ofMillis(backlog.remainingMs()))));
+            if (outlook.stockClients()
+                    && !outlook.oneAddress()
+                    && outlooks.stream()
+                                    .filter(other -> other.ring().equals(timed.ring()))
+                                    .count()
+                            > 1) {
+                found.add(Cause.NO_ONE_ADDRESS.with("ring", timed.ring()));
+            }
+        }
+        clocks(outlooks).ifPresent(found::add);
+        return found;
+    }
+
+    private static Optional<Draft> usage(Usage usage, Cause nearlyFull, Cause fills) {
+        Long fullInMs = usage.fullInMs();
+        if (fullInMs != null && usage.usedBytes() < usage.limitBytes()) {
+            return Optional.of(fills.with("percent", usage.percent(), "remaining", Duration.ofMillis(fullInMs)));
+        }
+        return usage.percent() >= NEARLY_FULL_PERCENT
+                ? Optional.of(nearlyFull.with("percent", usage.percent()))
+                : Optional.empty();
+    }
+
+    /** A node read its clock at some time during the request, so only the difference that must exist is reported. */
+    private static Optional<Draft> clocks(List<TimedOutlook> outlooks) {
+        if (outlooks.isEmpty()) {
+            return Optional.empty();
+        }
+        TimedOutlook ahead = Collections.max(outlooks, Comparator.comparingLong(OutlookChecks::leastOffsetMs));
+        TimedOutlook behind = Collections.min(outlooks, Comparator.comparingLong(OutlookChecks::greatestOffsetMs));
+        long differenceMs = leastOffsetMs(ahead) - greatestOffsetMs(behind);
+        return differenceMs < MAX_CLOCK_DIFFERENCE_MS
+                ? Optional.empty()
+                : Optional.of(Cause.CLOCKS_APART.with(
+                        "node",
+                        ahead.outlook().node(),
+                        "otherNode",
+                        behind.outlook().node(),
+                        "difference",
+                        Duration.ofMillis(differenceMs)));
+    }
+
+    private static long leastOffsetMs(TimedOutlook timed) {
+        return timed.outlook().nowMs() - timed.receivedMs();
+    }
+
+    private static long greatestOffsetMs(TimedOutlook timed) {
+        return timed.outlook().nowMs() - timed.sentMs();
+    }
+}

@@ -1,0 +1,314 @@
+package io.ringmq.server.explain;
+
+import static io.ringmq.server.explain.Finding.Severity.CRITICAL;
+import static io.ringmq.server.explain.Finding.Severity.INFO;
+import static io.ringmq.server.explain.Finding.Severity.WARNING;
+
+import io.ringmq.server.explain.Finding.Severity;
+import io.ringmq.server.text.Text;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The findings about groups and clusters, each with its sentence, its cure and a command. A cause precedes those that it
+ * can explain. Scripts and the console rely on the codes and the names of the arguments, so these must not change.
+ */
+public enum Cause {
+    RING_UNAVAILABLE(
+            CRITICAL,
+            "Ring {ring} has no leader that responds: {detail}",
+            "Bring back a majority of its nodes.",
+            "ringmq cluster status"),
+    RING_TOO_OLD(
+            WARNING,
+            "Ring {ring} runs a release that cannot explain itself.",
+            "Upgrade all of its nodes.",
+            "ringmq cluster status"),
+    CONSUMPTION_OFF(
+            CRITICAL,
+            "Consumption is switched off for group {group}.",
+            "Switch it on.",
+            "ringmq group change {group} --enable"),
+    BROADCASTING_OFF(
+            CRITICAL,
+            "The consumers of {group} broadcast, which the group's settings forbid.",
+            "Allow broadcasting in the console, or let the consumers share the messages.",
+            ""),
+    TOPIC_UNREADABLE(
+            CRITICAL,
+            "Reading is switched off for topic {topic}.",
+            "Switch it on, unless the topic is being moved.",
+            "ringmq topic change {topic} --access read-write"),
+    MISSING_RIGHT(
+            CRITICAL,
+            "User {user} at {address} is refused, because it lacks the right {action} on {resource}.",
+            "Grant the right, unless a rule denies it on purpose.",
+            "ringmq acl allow {user} {action} {resource}"),
+    NO_CONSUMER(
+            CRITICAL,
+            "No consumer of group {group} is connected, and its lag is {messages}.",
+            "Start the application. If it runs, check its group, address and credentials, and read its log.",
+            ""),
+    MISSING_TOPIC(
+            CRITICAL,
+            "Group {group} subscribes to topic {topic}, which does not exist.",
+            "Correct the name in the application, or create the topic.",
+            "ringmq topic create {topic}"),
+    SAME_CLIENT_ID(
+            WARNING,
+            "Two consumers, at {address} and {otherAddress}, have the same client id {client}, so both read the same queues.",
+            "Give each process its own instance name.",
+            ""),
+    DIFFERENT_FILTERS(
+            CRITICAL,
+            "The members of {group} have different subscriptions to {topic}: {client} has '{filter}', and {otherClient} has '{otherFilter}'. Each drops messages that the other wants.",
+            "Give all members the same subscriptions, or give each subscription its own group.",
+            ""),
+    DIFFERENT_TOPICS(
+            CRITICAL,
+            "The members of {group} have different subscriptions: {client} subscribes to {topic}, and {otherClient} does not. Nobody reads its share of the queues.",
+            "Give all members the same subscriptions, or give each subscription its own group.",
+            ""),
+    ARCHIVE_AWAY(
+            CRITICAL,
+            "The next message of queue {place} is only in the archive, which cannot be read: {detail}",
+            "Bring the store back. The group then continues by itself.",
+            "ringmq cluster status"),
+    LOCK_OF_DEPARTED(
+            WARNING,
+            "Queue {place} is still locked by {client}, which has left.",
+            "Wait: the lock expires a minute after its last renewal. A consumer that shuts down properly releases its locks.",
+            ""),
+    BATCH_OF_DEPARTED(
+            WARNING,
+            "Message {message} of queue {place} is still in flight with {client}, which has left.",
+            "Wait: the message is delivered again in {remaining}. A shorter invisible time shortens this wait.",
+            ""),
+    LISTENER_HANGS(
+            CRITICAL,
+            "A listener of {client} hangs: it has not finished message {message} of queue {place} for {age}.",
+            "Give the call in this stack a timeout, and restart that client. The command prints the message.",
+            "ringmq consume {topic} --queue {ringQueue} --from {offset} --count 1 --verbose"),
+    ORDERED_FAILS(
+            CRITICAL,
+            "The ordered queue {place} waits behind message {message}, on which {client} keeps failing.",
+            "Correct the listener, whose log should have the error. The command skips the message instead.",
+            "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
+    ORDERED_BLOCKED(
+            CRITICAL,
+            "The ordered queue {place} has waited for {age} behind message {message}. The listener of {client} hangs, or keeps failing on it.",
+            "Read the log of that client. The command skips the message.",
+            "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
+    UNFINISHED_MESSAGE(
+            CRITICAL,
+            "Client {client} has not finished message {message} of queue {place} for {age}. It hangs, or does not acknowledge or commit.",
+            "Take a thread dump of that client, and check that it acknowledges every message. The command prints the message.",
+            "ringmq consume {topic} --queue {ringQueue} --from {offset} --count 1 --verbose"),
+    UNREAD_QUEUE(
+            CRITICAL,
+            "Consumers are connected, but none reads queue {place}, whose lag is {messages}.",
+            "Check that the consumers still ask for messages and share the queues by the same strategy, or restart them.",
+            ""),
+    FILTER_MATCHES_NOTHING(
+            WARNING,
+            "The filter '{filter}' matches none of the last {messages} messages of {topic}. Their tags: {tags}",
+            "Correct the filter, which is case-sensitive. Then the command shows what a reset would deliver again.",
+            "ringmq group reset {group} {topic} --to first --dry-run"),
+    RETRY_LOOP(
+            WARNING,
+            "Group {group} is in a loop of retries: message {message} has failed {failures} times. Messages being retried: {messages}.",
+            "Correct the listener, whose log should have the error. The command shows the message.",
+            "ringmq message {topic} --id {message}"),
+    NEW_DEAD_LETTERS(
+            WARNING,
+            "Messages of group {group} have failed on every retry. Dead letters in the last ten minutes: {messages}.",
+            "Correct the listener, and then resend the dead letters.",
+            "ringmq dead-letters list {group}"),
+    QUOTA_REACHED(
+            WARNING,
+            "The quota of {kind} {name} holds the group back: {rate} is {limit} a second.",
+            "Raise the quota, or lift it.",
+            "ringmq quota set {kind} {name} --{rate} unlimited"),
+    HOT_QUEUE(
+            WARNING,
+            "Queue {place} is hot: it gets {percent}% of its topic's messages in this ring, and its lag is {messages}.",
+            "Let the producers use more distinct keys. More consumers cannot share one queue, unless they pop it without order.",
+            "ringmq topic senders {topic}"),
+    IDLE_MEMBERS(
+            WARNING,
+            "Group {group} has more members than queues: {members} members share {queues} queues, so some are idle.",
+            "Add queues, which moves ordering keys, or let the group pop.",
+            "ringmq topic change {topic} --queues {members}"),
+    FALLS_BEHIND(
+            WARNING,
+            "The consumers of {group} are slower than the producers, and will not catch up: {out} against {in} messages a second, with a lag of {messages}.",
+            "Add consumers or listener threads, or make the listener faster.",
+            "ringmq group history {group}"),
+    CATCHES_UP(
+            INFO,
+            "Group {group} is behind by {messages} messages and catches up in about {remaining}: it consumes {out} a second, and {in} arrive.",
+            "Wait, or add consumers.",
+            ""),
+    SETTLING(
+            INFO,
+            "Group {group} has a lag of {messages}, and its members or a leader have just changed.",
+            "Ask again in half a minute.",
+            ""),
+    IDLE_GROUP(
+            INFO,
+            "No consumer of group {group} is connected, and no message waits for it.",
+            "If the application runs, check its group, address and credentials, and read its log.",
+            ""),
+    BROADCASTS(
+            INFO, "Group {group} broadcasts to {members} consumers, which keep their progress to themselves.", "", ""),
+    HEALTHY(INFO, "Group {group} is healthy. Consumers: {members}. Lag: {messages}.", "", ""),
+    FORMER_TOPIC(
+            INFO,
+            "No member subscribes to {topic} any more, where the group has a lag of {messages}.",
+            "If that is intended, skip these messages.",
+            "ringmq group reset {group} {topic} --to last --dry-run"),
+
+    RING_STOPPED(CRITICAL, "Ring {ring} takes no messages: {detail}", "Follow that advice.", "ringmq cluster status"),
+    RING_DEGRADED(WARNING, "Ring {ring} needs attention: {detail}", "Follow that advice.", "ringmq cluster status"),
+    NOT_CHECKED(WARNING, "Not checked: {detail}", "Remove that obstacle, and run the check again.", ""),
+    BACKLOG_EXPIRES(
+            CRITICAL,
+            "Retention may begin to delete messages of {topic} in {remaining}, although group {group} has not consumed them. Its lag: {messages}.",
+            "Let the group catch up, or extend the topic's retention.",
+            "ringmq group explain {group}"),
+    DISK_FILLS(
+            WARNING,
+            "The disk of node {node} is at {percent}% of the level at which unread messages are deleted, and reaches it in about {remaining}.",
+            "Enlarge the disk, or shorten the retention with the setting fileReservedTime.",
+            "ringmq setting list"),
+    BUDGET_FILLS(
+            WARNING,
+            "The budget '{budget}' of ring {ring} is {percent}% full, and will be used up in about {remaining}.",
+            "Delete what is not needed, or give the nodes a larger heap or disk.",
+            ""),
+    BUDGET_NEARLY_FULL(
+            WARNING,
+            "The budget '{budget}' of ring {ring} is {percent}% full.",
+            "Delete what is not needed, or give the nodes a larger heap or disk.",
+            ""),
+    DISK_NEARLY_FULL(
+            WARNING,
+            "The disk of node {node} is at {percent}% of the level at which unread messages are deleted.",
+            "Enlarge the disk, or shorten the retention with the setting fileReservedTime.",
+            "ringmq setting list"),
+    CERTIFICATE_ENDS(
+            WARNING,
+            "The certificate of node {node} ends at {time}.",
+            "Renew the certificates, and copy them to the nodes.",
+            "ringmq cluster renew --help"),
+    NO_BACKUP(
+            WARNING,
+            "Ring {ring} has no backup, so a deletion by mistake is final.",
+            "Set backupUrl on all nodes.",
+            "ringmq backup --help"),
+    BACKUP_FAILING(
+            WARNING,
+            "The backup of ring {ring} fails: {detail}",
+            "Repair the store, or the nodes' access to it.",
+            "ringmq cluster status"),
+    BACKUP_OLD(
+            WARNING,
+            "The backup of ring {ring} is behind: its last restore point is {age} old.",
+            "Check the speed of the store, and the leader's log.",
+            "ringmq cluster status"),
+    BACKUP_UNUSABLE(
+            WARNING,
+            "The backup of ring {ring} cannot restore its present state.",
+            "Wait for its next snapshot to be uploaded, or take one now.",
+            "ringmq admin snapshot"),
+    ARCHIVE_FAILING(
+            WARNING,
+            "The archive of ring {ring} fails: {detail}",
+            "Repair the store, or the nodes' access to it.",
+            "ringmq cluster status"),
+    ONE_REPLICA(
+            WARNING,
+            "Ring {ring} has only one voter, so it does not survive the loss of a node.",
+            "Add two nodes.",
+            "ringmq cluster add-node --help"),
+    MAJORITY_IN_ONE_ZONE(
+            WARNING,
+            "Ring {ring} stops if zone {zone} fails, which has {count} of its {voters} voters.",
+            "Replace a node by one in another zone.",
+            "ringmq admin replace --help"),
+    MIXED_RELEASES(
+            WARNING,
+            "The upgrade of ring {ring} is unfinished: its nodes run the releases {releases}.",
+            "Upgrade the remaining nodes.",
+            "ringmq cluster status"),
+    NOT_FINALIZED(
+            WARNING,
+            "The upgrade of ring {ring} is unfinished: all its nodes support feature level {level}.",
+            "Finalize the upgrade once you no longer need the way back.",
+            "ringmq admin finalize"),
+    CLOCKS_APART(
+            WARNING,
+            "The clock of node {node} is at least {difference} ahead of that of {otherNode}.",
+            "Run NTP or chrony on all nodes. Delivery times and retention depend on their clocks.",
+            ""),
+    NO_ONE_ADDRESS(
+            WARNING,
+            "Ring {ring} has stock remoting clients but no single address, so they pause for up to 30 s when its leader fails.",
+            "Put a load balancer or a floating address in front of the ring; see 'One address' in the manual.",
+            ""),
+    OPEN_TO_OTHERS(WARNING, "Node {node} is not secured: {detail}", "Turn on TLS and access control.", ""),
+    ZONES_UNKNOWN(
+            INFO,
+            "The nodes of ring {ring} do not name their zones, so their placement was not checked.",
+            "Give each node the setting zone.",
+            "");
+
+    private static final Pattern SAFE_WORD = Pattern.compile("[\\w%:@/.][\\w%:@/.-]*");
+
+    private final Severity severity;
+    private final String english;
+    private final String cure;
+    private final String command;
+
+    Cause(Severity severity, String english, String cure, String command) {
+        this.severity = severity;
+        this.english = english;
+        this.cure = cure;
+        this.command = command;
+    }
+
+    public String code() {
+        return Text.codeOf(this);
+    }
+
+    /** Returns the English templates by their codes. */
+    public Map<String, String> templates() {
+        return cure.isEmpty() ? Map.of(code(), english) : Map.of(code(), english, code() + "-cure", cure);
+    }
+
+    /** Begins a finding, with the names and values of some arguments in turn. */
+    public Draft with(Object... namesAndValues) {
+        return new Draft(this, Map.of(), null, null).with(namesAndValues);
+    }
+
+    /** The command is omitted if one of its arguments is unknown. */
+    Finding toFinding(Map<String, String> arguments, @Nullable String stack) {
+        Map<String, String> words = new HashMap<>();
+        arguments.forEach((name, value) -> words.put(name, shellWord(value)));
+        boolean hasCommand = !command.isEmpty() && arguments.keySet().containsAll(Text.argumentNames(command));
+        return new Finding(
+                severity,
+                Text.of(code(), english, arguments),
+                cure.isEmpty() ? null : Text.of(code() + "-cure", cure, arguments),
+                hasCommand ? Text.of(code(), command, words).text() : null,
+                arguments.get("group"),
+                stack);
+    }
+
+    /** Quotes a word for a shell. Clients choose names and message ids, and operators paste the commands. */
+    public static String shellWord(String value) {
+        return SAFE_WORD.matcher(value).matches() ? value : "'" + value.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,34 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.server.text.Text;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that an operator should know, with its cure.
+ *
+ * @param text what is the case; its code names the {@link Cause}
+ * @param command a command line that helps, or null
+ * @param group the group that the finding is about, or null
+ * @param stack the frames of the listener that hangs, or null
+ */
+public record Finding(
+        Severity severity,
+        Text text,
+        @Nullable Text cure,
+        @Nullable String command,
+        @Nullable String group,
+        @Nullable String stack) {
+
+    /** How urgent a finding is, the worst first. */
+    public enum Severity {
+        /** Messages do not flow, or are about to be lost. */
+        CRITICAL,
+        WARNING,
+        /** Nothing has to be done. */
+        INFO
+    }
+
+    public boolean needsAttention() {
+        return severity != Severity.INFO;
+    }
+}

@@ -1,0 +1,280 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.server.explain.GroupEvidence.Queue;
+import io.ringmq.server.explain.GroupEvidence.Replica;
+import io.ringmq.server.explain.GroupFacts.Progress;
+import io.ringmq.server.explain.GroupFacts.Reader;
+import io.ringmq.server.explain.GroupFacts.Retries;
+import io.ringmq.server.explain.GroupFacts.TopicFacts;
+import io.ringmq.server.explain.GroupFacts.UnmatchedFilter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds the causes that concern a whole group: its settings, rights, members and rates. */
+final class GroupChecks {
+    /** A client that keeps running is refused again with each heartbeat. */
+    private static final long DENIAL_MS = 60_000;
+
+    /** Requests in transit can make a replaced connection seem to overlap with its successor. */
+    private static final long OVERLAP_MS = 2_000;
+
+    private static final int LOOP_FAILURES = 2;
+    private static final int MIN_UNMATCHED = 10;
+
+    private final GroupEvidence evidence;
+    private final List<Draft> found = new ArrayList<>();
+
+    private GroupChecks(GroupEvidence evidence) {
+        this.evidence = evidence;
+    }
+
+    static List<Draft> of(GroupEvidence evidence) {
+        GroupChecks checks = new GroupChecks(evidence);
+        checks.settings();
+        checks.rights();
+        checks.retries();
+        if (!evidence.hasConsumers()) {
+            checks.absence();
+        } else if (evidence.broadcasts()) {
+            checks.found.add(Cause.BROADCASTS.with());
+        } else {
+            checks.clientIds();
+            checks.subscriptions();
+            checks.filters();
+            checks.idleMembers();
+            checks.rates();
+        }
+        return checks.found;
+    }
+
+    private void settings() {
+        for (Progress progress : evidence.progress().values()) {
+            if (!progress.enabled()) {
+                found.add(Cause.CONSUMPTION_OFF.with());
+            }
+            if (progress.broadcasts() && !progress.mayBroadcast()) {
+                found.add(Cause.BROADCASTING_OFF.with());
+            }
+        }
+        // A move leaves a topic unreadable in the rings that it has emptied.
+        byTopic().forEach((name, rings) -> {
+            List<TopicFacts> existing =
+                    rings.stream().filter(topic -> topic.queues() != null).toList();
+            if (existing.isEmpty() && !TopicNames.isRetry(name)) {
+                found.add(Cause.MISSING_TOPIC.with("topic", name));
+            } else if (!existing.isEmpty() && existing.stream().noneMatch(TopicFacts::readable)
+                    || existing.stream().anyMatch(topic -> !topic.readable() && topic.lag() > 0)) {
+                found.add(Cause.TOPIC_UNREADABLE.with("topic", name));
+            }
+        });
+    }
+
+    private Map<String, List<TopicFacts>> byTopic() {
+        return evidence.topics().collect(Collectors.groupingBy(TopicFacts::name, TreeMap::new, Collectors.toList()));
+    }
+
+    private void rights() {
+        boolean hasConsumers = evidence.hasConsumers();
+        evidence.collect(GroupFacts::denials)
+                .filter(denial -> !hasConsumers || denial.lastMs() < DENIAL_MS)
+                .forEach(denial -> found.add(Cause.MISSING_RIGHT.with(
+                        "user",
+                        denial.user(),
+                        "address",
+                        denial.address(),
+                        "action",
+                        denial.action(),
+                        "resource",
+                        denial.resource())));
+    }
+
+    /** A new leader that has not heard from a group yet cannot tell whether its consumers are gone, or on their way. */
+    private void absence() {
+        boolean isUnheard = evidence.idleMs() == Long.MAX_VALUE
+                || evidence.progress().values().stream()
+                        .anyMatch(
+                                progress -> progress.leaderMs() < Math.min(evidence.idleMs(), GroupEvidence.SETTLE_MS));
+        if (evidence.lag() == 0) {
+            found.add(Cause.IDLE_GROUP.with());
+        } else {
+            found.add((isUnheard && evidence.hasNewLeader() ? Cause.SETTLING : Cause.NO_CONSUMER).with());
+        }
+    }
+
+    /** A client has one connection to a replica, and behind one address just one to the whole ring. */
+    private void clientIds() {
+        Map<List<String>, Map<String, Reader>> byClient = new LinkedHashMap<>();
+        for (Replica replica : evidence.replicas()) {
+            String scope = replica.facts().oneAddress() ? replica.ring() : replica.address();
+            replica.facts().readers().stream()
+                    .filter(reader -> Boolean.TRUE.equals(reader.open())
+                            && reader.id() == null
+                            && reader.lastMs() < GroupEvidence.ACTIVE_MS)
+                    .forEach(reader -> byClient.computeIfAbsent(
+                                    List.of(scope, evidence.nameOf(reader.address())), any -> new TreeMap<>())
+                            .put(reader.address(), reader));
+        }
+        byClient.entrySet().stream()
+                .flatMap(client ->
+                        overlap(client.getKey().get(1), client.getValue().values()).stream())
+                .findFirst()
+                .ifPresent(found::add);
+    }
+
+    private static Optional<Draft> overlap(String client, Collection<Reader> connections) {
+        Reader newest = Collections.min(connections, Comparator.comparingLong(Reader::firstMs));
+        return connections.stream()
+                .filter(older -> !older.equals(newest) && older.lastMs() + OVERLAP_MS < newest.firstMs())
+                .findFirst()
+                .map(older -> Cause.SAME_CLIENT_ID.with(
+                        "client", client, "address", older.address(), "otherAddress", newest.address()));
+    }
+
+    private void subscriptions() {
+        Set<String> popped =
+                evidence.topics().filter(TopicFacts::pops).map(TopicFacts::name).collect(Collectors.toSet());
+        Set<String> reported = new HashSet<>();
+        evidence.collect(GroupFacts::conflicts)
+                // Consumers that pop do not divide the queues among themselves.
+                .filter(conflict -> conflict.otherFilter() != null || !popped.contains(conflict.topic()))
+                .filter(conflict -> reported.add(conflict.topic()))
+                .forEach(conflict -> found.add((conflict.otherFilter() == null
+                                ? Cause.DIFFERENT_TOPICS
+                                : Cause.DIFFERENT_FILTERS)
+                        .with("topic", conflict.topic(), "client", conflict.client(), "filter", conflict.filter())
+                        .with(
+                                "otherClient",
+                                conflict.otherClient(),
+                                "otherFilter",
+                                Objects.requireNonNullElse(conflict.otherFilter(), ""))));
+    }
+
+    private void filters() {
+        byTopic().forEach((name, rings) -> {
+            List<UnmatchedFilter> samples = rings.stream()
+                    .map(TopicFacts::unmatched)
+                    .filter(Objects::nonNull)
+                    .toList();
+            int messages = samples.stream().mapToInt(UnmatchedFilter::messages).sum();
+            long withQueues =
+                    rings.stream().filter(topic -> topic.queues() != null).count();
+            if (samples.size() == withQueues
+                    && messages >= MIN_UNMATCHED
+                    && rings.stream().noneMatch(TopicFacts::delivered)) {
+                String tags = samples.stream()
+                        .flatMap(sample -> sample.tags().stream())
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+                found.add(Cause.FILTER_MATCHES_NOTHING.with(
+                        "topic",
+                        name,
+                        "filter",
+                        samples.get(0).filter(),
+                        "messages",
+                        messages,
+                        "tags",
+                        tags.isEmpty() ? "-" : tags));
+            } else if (rings.stream().noneMatch(TopicFacts::subscribed)
+                    && !TopicNames.isRetry(name)
+                    && !evidence.members().isEmpty()) {
+                long lag = rings.stream().mapToLong(TopicFacts::lag).sum();
+                if (lag > 0) {
+                    found.add(Cause.FORMER_TOPIC.with("topic", name, "messages", lag));
+                }
+            }
+        });
+    }
+
+    private void retries() {
+        List<Retries> all = evidence.progress().values().stream()
+                .map(Progress::retries)
+                .filter(Objects::nonNull)
+                .toList();
+        all.stream()
+                .filter(retries -> retries.failures() >= LOOP_FAILURES)
+                .max(Comparator.comparingInt(Retries::failures))
+                .ifPresent(worst -> {
+                    Draft loop = Cause.RETRY_LOOP.with(
+                            "failures",
+                            worst.failures(),
+                            "messages",
+                            all.stream().mapToLong(Retries::waiting).sum(),
+                            "message",
+                            "?");
+                    found.add(
+                            worst.topic() == null || worst.message() == null
+                                    ? loop
+                                    : loop.with("topic", worst.topic(), "message", worst.message()));
+                });
+        long deadLetters = all.stream().mapToLong(Retries::deadLetters).sum();
+        if (deadLetters > 0) {
+            found.add(Cause.NEW_DEAD_LETTERS.with("messages", deadLetters));
+        }
+    }
+
+    /** Members share each topic's queues in the same order, so the last members get nothing unless some topic has enough. */
+    private void idleMembers() {
+        int members = evidence.members().size();
+        if (evidence.topics().anyMatch(TopicFacts::pops)) {
+            return;
+        }
+        evidence
+                .topics()
+                .filter(topic -> topic.subscribed() && !TopicNames.isRetry(topic.name()))
+                .collect(Collectors.toMap(
+                        TopicFacts::name,
+                        topic -> Objects.requireNonNullElse(topic.queues(), 0),
+                        Integer::sum,
+                        TreeMap::new))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(widest -> widest.getValue() > 0 && widest.getValue() < members)
+                .ifPresent(widest ->
+                        found.add(Cause.IDLE_MEMBERS.with("topic", widest.getKey(), "queues", widest.getValue())));
+    }
+
+    private void rates() {
+        Set<TopicFacts> behind = evidence.queues().stream()
+                .filter(queue -> queue.isBehind()
+                        && queue.topic().started()
+                        && !TopicNames.isRetry(queue.topic().name()))
+                .filter(queue ->
+                        queue.topic().subscribed() || evidence.members().isEmpty())
+                .map(Queue::topic)
+                .collect(Collectors.toCollection(() -> Collections.newSetFromMap(new IdentityHashMap<>())));
+        if (behind.isEmpty()) {
+            return;
+        }
+        evidence.collect(GroupFacts::quotas)
+                .forEach(quota -> found.add(Cause.QUOTA_REACHED.with(
+                        "kind", quota.kind(), "name", quota.name(), "rate", quota.rate(), "limit", quota.limit())));
+        double in = behind.stream().mapToDouble(TopicFacts::inPerSecond).sum();
+        double out = behind.stream().mapToDouble(TopicFacts::outPerSecond).sum();
+        long lag = behind.stream().mapToLong(TopicFacts::lag).sum();
+        if (out > in) {
+            found.add(
+                    Cause.CATCHES_UP.with("in", in, "out", out, "messages", lag, "remaining", Duration.ofSeconds((long)
+                            Math.ceil(lag / (out - in)))));
+        } else if (evidence.hasNewLeader() || evidence.joinedMs() < GroupEvidence.ACTIVE_MS) {
+            found.add(Cause.SETTLING.with());
+        } else {
+            found.add(Cause.FALLS_BEHIND.with("in", in, "out", out, "messages", lag));
+        }
+    }
+}

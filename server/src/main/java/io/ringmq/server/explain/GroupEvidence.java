@@ -1,0 +1,225 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.server.explain.GroupFacts.Batch;
+import io.ringmq.server.explain.GroupFacts.Member;
+import io.ringmq.server.explain.GroupFacts.Progress;
+import io.ringmq.server.explain.GroupFacts.QueueFacts;
+import io.ringmq.server.explain.GroupFacts.QueueRead;
+import io.ringmq.server.explain.GroupFacts.Reader;
+import io.ringmq.server.explain.GroupFacts.TopicFacts;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The facts of all replicas about a group, joined. Not thread-safe. */
+final class GroupEvidence {
+    /** The longest time between two requests of a consumer that waits for messages. */
+    static final long ACTIVE_MS = 35_000;
+
+    /** The time in which stock clients find a new leader, and then commit. */
+    static final long SETTLE_MS = 45_000;
+
+    private final String group;
+    private final List<Replica> replicas;
+    private final Map<String, Progress> progress = new TreeMap<>();
+    private final Map<String, Member> members = new TreeMap<>();
+    private final Map<String, String> idByAddress = new HashMap<>();
+    private final Set<String> memberAddresses = new HashSet<>();
+    private final Map<String, List<Reader>> readers = new HashMap<>();
+    private final List<Queue> queues = new ArrayList<>();
+
+    /** The facts of one replica. */
+    record Replica(String ring, String address, GroupFacts facts) {}
+
+    /**
+     * A queue with the newest read that any replica has seen.
+     *
+     * @param readAtLeader whether the leader saw that read
+     */
+    record Queue(
+            String ring,
+            Progress progress,
+            TopicFacts topic,
+            QueueFacts facts,
+            @Nullable QueueRead read,
+            boolean readAtLeader) {
+        long lagMs() {
+            return Objects.requireNonNullElse(facts.lagMs(), 0L);
+        }
+
+        boolean isBehind() {
+            return facts.lag() > 0 && lagMs() >= GroupFacts.BEHIND_MS;
+        }
+    }
+
+    private record Place(String ring, String topic, int queue) {}
+
+    private record Seen(QueueRead read, boolean atLeader) {}
+
+    GroupEvidence(String group, List<Replica> replicas) {
+        this.group = group;
+        this.replicas = replicas;
+        Map<Place, Seen> reads = new HashMap<>();
+        for (Replica replica : replicas) {
+            addClients(replica.facts);
+            Progress own = replica.facts.progress();
+            if (own != null) {
+                // A deposed leader may not have noticed yet.
+                progress.merge(replica.ring, own, (one, other) -> one.leaderMs() <= other.leaderMs() ? one : other);
+            }
+            replica.facts
+                    .reads()
+                    .forEach(read -> reads.merge(
+                            new Place(replica.ring, read.topic(), read.queue()),
+                            new Seen(read, own != null),
+                            (one, other) -> one.read.lastMs() <= other.read.lastMs() ? one : other));
+        }
+        progress.forEach((ring, own) -> addQueues(ring, own, reads));
+    }
+
+    private void addClients(GroupFacts facts) {
+        for (Reader reader : facts.readers()) {
+            readers.computeIfAbsent(reader.address(), any -> new ArrayList<>()).add(reader);
+            if (reader.id() != null) {
+                idByAddress.put(reader.address(), reader.id());
+            }
+        }
+        for (Member member : facts.members()) {
+            // A replica that has restarted learns of old members anew.
+            members.merge(member.id(), member, (one, other) -> one.joinedMs() >= other.joinedMs() ? one : other);
+            memberAddresses.add(member.address());
+            idByAddress.put(member.address(), member.id());
+            if (member.formerAddress() != null) {
+                idByAddress.putIfAbsent(member.formerAddress(), member.id());
+            }
+        }
+    }
+
+    private void addQueues(String ring, Progress own, Map<Place, Seen> reads) {
+        Map<String, TopicFacts> topics =
+                own.topics().stream().collect(Collectors.toMap(TopicFacts::name, topic -> topic));
+        for (QueueFacts queue : own.queues()) {
+            Seen seen = reads.get(new Place(ring, queue.topic(), queue.queue()));
+            queues.add(new Queue(
+                    ring,
+                    own,
+                    Objects.requireNonNull(topics.get(queue.topic())),
+                    queue,
+                    seen == null ? null : seen.read,
+                    seen != null && seen.atLeader));
+        }
+    }
+
+    String group() {
+        return group;
+    }
+
+    List<Replica> replicas() {
+        return replicas;
+    }
+
+    <T> Stream<T> collect(Function<GroupFacts, List<T>> part) {
+        return replicas.stream().flatMap(replica -> part.apply(replica.facts).stream());
+    }
+
+    /** Returns the progress by ring, for the rings whose leader has responded. */
+    Map<String, Progress> progress() {
+        return progress;
+    }
+
+    Stream<TopicFacts> topics() {
+        return progress.values().stream().flatMap(own -> own.topics().stream());
+    }
+
+    List<Queue> queues() {
+        return queues;
+    }
+
+    Collection<Member> members() {
+        return members.values();
+    }
+
+    boolean exists() {
+        return hasConsumers()
+                || collect(GroupFacts::denials).findAny().isPresent()
+                || progress.values().stream().anyMatch(Progress::exists);
+    }
+
+    boolean broadcasts() {
+        return progress.values().stream().anyMatch(Progress::broadcasts);
+    }
+
+    long lag() {
+        return topics().mapToLong(TopicFacts::lag).sum();
+    }
+
+    /** Returns whether a consumer is connected. Some ask for messages without sending heartbeats. */
+    boolean hasConsumers() {
+        return !members.isEmpty()
+                || collect(GroupFacts::reads).anyMatch(read -> read.lastMs() < ACTIVE_MS && !hasLeft(read.address()));
+    }
+
+    /** Returns the time since the group last asked any replica for messages. */
+    long idleMs() {
+        return collect(GroupFacts::reads).mapToLong(QueueRead::lastMs).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the time since the newest member joined. */
+    long joinedMs() {
+        return members.values().stream().mapToLong(Member::joinedMs).min().orElse(Long.MAX_VALUE);
+    }
+
+    boolean hasNewLeader() {
+        return progress.values().stream().anyMatch(own -> own.leaderMs() < SETTLE_MS);
+    }
+
+    @Nullable
+    Member member(@Nullable String id) {
+        return id == null ? null : members.get(id);
+    }
+
+    boolean isGone(String clientId) {
+        return knowsAllMembers() && !members.containsKey(clientId);
+    }
+
+    private boolean knowsAllMembers() {
+        return replicas.stream().allMatch(replica -> replica.facts.allMembers());
+    }
+
+    /** Returns whether a connection has ended. One that came through another node counts as ended once it is silent. */
+    boolean hasLeft(String address) {
+        List<Reader> seen = readers.getOrDefault(address, List.of());
+        return !memberAddresses.contains(address)
+                && knowsAllMembers()
+                && seen.stream()
+                        .noneMatch(reader -> reader.open() == null ? reader.lastMs() < ACTIVE_MS : reader.open());
+    }
+
+    /** Returns the client id of a connection, or else its address. */
+    String nameOf(String address) {
+        return idByAddress.getOrDefault(address, address);
+    }
+
+    /** Returns the client that has the queue's oldest unfinished message, or else the one that reads the queue, or null. */
+    @Nullable
+    String clientOf(Queue queue) {
+        Batch batch = queue.facts.batch();
+        if (batch != null) {
+            return batch.holder() != null ? batch.holder() : batch.address() == null ? null : nameOf(batch.address());
+        }
+        if (queue.facts.lockOwner() != null) {
+            return queue.facts.lockOwner();
+        }
+        return queue.read == null || hasLeft(queue.read.address()) ? null : nameOf(queue.read.address());
+    }
+}

@@ -1,0 +1,265 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
+import io.ringmq.remoting.body.MalformedBodyException;
+import io.ringmq.remoting.header.GroupHeaders.GetConsumerRunningInfoHeader;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.server.explain.Draft.Blocked;
+import io.ringmq.server.explain.GroupEvidence.Queue;
+import io.ringmq.server.explain.GroupEvidence.Replica;
+import io.ringmq.server.explain.GroupFacts.Batch;
+import io.ringmq.server.explain.GroupFacts.Member;
+import io.ringmq.server.explain.GroupFacts.Progress;
+import io.ringmq.server.explain.GroupFacts.QueueFacts;
+import io.ringmq.server.explain.Replies.Reply;
+import io.ringmq.server.explain.Rings.Ring;
+import io.ringmq.server.inspect.Queries.QueueQuery;
+import io.ringmq.server.inspect.QueryResults.MessageBatch;
+import io.ringmq.server.inspect.RecordJson;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Explains why a consumer group is stuck: it gathers the facts, applies the checks, and asks the suspected clients. */
+public final class GroupExplainer {
+    private static final int MAX_FINDINGS_PER_CAUSE = 3;
+    private static final long BETWEEN_DUMPS_MS = 400;
+
+    private final Rings rings;
+    private final List<Ring> all;
+    private final String group;
+    private final Replies replies;
+    private final GroupEvidence evidence;
+    private final Map<String, CompletableFuture<Threads>> threadsByClient = new HashMap<>();
+
+    /**
+     * What two thread dumps of a client show.
+     *
+     * @param known false if the client has sent none
+     * @param unmoved the listeners that were at the same place in both
+     */
+    private record Threads(boolean known, @Nullable String unmoved) {}
+
+    private GroupExplainer(Rings rings, String group) {
+        this.rings = rings;
+        this.group = group;
+        all = rings.all();
+        replies = Replies.ofReplicas(
+                        rings, all, RecordJson.request(RequestCode.EXPLAIN_GROUP, new GroupFacts.Query(group)))
+                .requireFound(group);
+        evidence = new GroupEvidence(
+                group,
+                replies.succeeded()
+                        .map(reply -> new Replica(reply.ring(), reply.address(), reply.decode(GroupFacts.class)))
+                        .toList());
+    }
+
+    /**
+     * Explains a group. Blocks for a few seconds at most.
+     *
+     * @param askClients whether to ask suspected Java clients for their threads
+     * @throws ExplainException if there is no such group, the user may not see it, or no replica responds
+     */
+    public static Explanation explain(Rings rings, String group, boolean askClients) {
+        GroupExplainer explainer = new GroupExplainer(rings, group);
+        List<Draft> drafts = explainer.drafts();
+        return explainer.explanation(drafts.stream().map(draft -> explainer.refine(draft, askClients)).toList().stream()
+                .map(CompletableFuture::join)
+                .sorted(Comparator.comparing(Draft::cause))
+                .map(Draft::toFinding)
+                .distinct()
+                .toList());
+    }
+
+    private List<Draft> drafts() {
+        List<Draft> drafts = new ArrayList<>(silentRings());
+        boolean isComplete = drafts.isEmpty();
+        if (isComplete && !evidence.exists()) {
+            throw new ExplainException(ExplainException.Reason.NOT_FOUND, group);
+        }
+        drafts.addAll(GroupChecks.of(evidence));
+        drafts.addAll(QueueChecks.of(evidence));
+        // The silent rings may have the topic, its other queues, or the backlog.
+        drafts.removeIf(draft -> !isComplete
+                && EnumSet.of(Cause.MISSING_TOPIC, Cause.IDLE_MEMBERS, Cause.IDLE_GROUP)
+                        .contains(draft.cause()));
+        if (drafts.stream().allMatch(draft -> draft.cause() == Cause.FORMER_TOPIC)) {
+            drafts.add(Cause.HEALTHY.with());
+        }
+        Map<Cause, Integer> counts = new EnumMap<>(Cause.class);
+        return drafts.stream()
+                .distinct()
+                .filter(draft -> counts.merge(draft.cause(), 1, Integer::sum) <= MAX_FINDINGS_PER_CAUSE)
+                .map(this::withDefaults)
+                .toList();
+    }
+
+    private Draft withDefaults(Draft draft) {
+        Draft named = draft.with("group", group, "members", evidence.members().size());
+        return draft.arguments().containsKey("messages") ? named : named.with("messages", evidence.lag());
+    }
+
+    private List<Draft> silentRings() {
+        List<Draft> silent = new ArrayList<>();
+        for (Ring ring : all) {
+            if (!evidence.progress().containsKey(ring.name())) {
+                List<Reply> failed = replies.all().stream()
+                        .filter(reply -> reply.ring().equals(ring.name()) && !reply.succeeded())
+                        .toList();
+                silent.add(
+                        failed.stream().anyMatch(Reply::isUnsupported)
+                                ? Cause.RING_TOO_OLD.with("ring", ring.name())
+                                : Cause.RING_UNAVAILABLE.with(
+                                        "ring",
+                                        ring.name(),
+                                        "detail",
+                                        failed.isEmpty()
+                                                ? "an election is under way"
+                                                : failed.get(0).remark()));
+            }
+        }
+        return silent;
+    }
+
+    private CompletableFuture<Draft> refine(Draft draft, boolean askClients) {
+        Blocked blocked = draft.blocked();
+        boolean mayHang = draft.cause() == Cause.UNFINISHED_MESSAGE || draft.cause() == Cause.ORDERED_BLOCKED;
+        if (blocked == null
+                || !(mayHang || draft.cause() == Cause.ORDERED_FAILS || draft.cause() == Cause.BATCH_OF_DEPARTED)) {
+            return CompletableFuture.completedFuture(draft);
+        }
+        CompletableFuture<Draft> named = messageId(blocked)
+                .thenApply(id -> id.map(known -> draft.with("message", known)).orElse(draft));
+        Member member = evidence.member(blocked.client());
+        if (!askClients || !mayHang || member == null || !member.language().equals("JAVA")) {
+            return named;
+        }
+        return named.thenCombine(
+                threadsByClient.computeIfAbsent(member.id(), id -> threads(blocked.ring(), id)),
+                GroupExplainer::withThreads);
+    }
+
+    /** An ordered consumer pauses between its attempts, so a listener that is not at work has failed. */
+    private static Draft withThreads(Draft draft, Threads threads) {
+        if (threads.unmoved != null) {
+            return draft.as(Cause.LISTENER_HANGS, threads.unmoved);
+        }
+        return threads.known && draft.cause() == Cause.ORDERED_BLOCKED ? draft.as(Cause.ORDERED_FAILS, null) : draft;
+    }
+
+    /** The result is empty if the user may not read the topic. */
+    private CompletableFuture<Optional<String>> messageId(Blocked blocked) {
+        Command request = RecordJson.request(
+                RequestCode.BROWSE_QUEUE, new QueueQuery(blocked.topic(), blocked.queue(), blocked.offset(), 1));
+        return Replies.send(
+                        rings, blocked.ring(), replicaWith(blocked.ring(), facts -> facts.progress() != null), request)
+                .thenApply(reply -> !reply.succeeded()
+                        ? Optional.empty()
+                        : reply.decode(MessageBatch.class).messages().stream()
+                                .findFirst()
+                                .map(message -> Objects.requireNonNullElse(message.id(), message.offsetId())));
+    }
+
+    private @Nullable String replicaWith(String ring, Predicate<GroupFacts> wanted) {
+        return evidence.replicas().stream()
+                .filter(replica -> replica.ring().equals(ring) && wanted.test(replica.facts()))
+                .min(Comparator.comparing(replica -> replica.facts().progress() == null))
+                .map(Replica::address)
+                .orElse(null);
+    }
+
+    private CompletableFuture<Threads> threads(String ring, String client) {
+        String address = replicaWith(
+                ring,
+                facts -> facts.members().stream().anyMatch(member -> member.id().equals(client)));
+        Threads unknown = new Threads(false, null);
+        return dump(ring, address, client)
+                .thenCompose(first -> first.isEmpty()
+                        ? CompletableFuture.completedFuture(unknown)
+                        : rings.pause(BETWEEN_DUMPS_MS)
+                                .thenCompose(paused -> dump(ring, address, client))
+                                .thenApply(second -> second.map(
+                                                later -> new Threads(true, ListenerStacks.unmoved(first.get(), later)))
+                                        .orElse(unknown)));
+    }
+
+    private CompletableFuture<Optional<Map<String, List<String>>>> dump(
+            String ring, @Nullable String address, String client) {
+        Command request = Command.request(
+                RequestCode.GET_CONSUMER_RUNNING_INFO, new GetConsumerRunningInfoHeader(group, client, true));
+        return Replies.send(rings, ring, address, request).thenApply(reply -> {
+            try {
+                return Optional.ofNullable(
+                                reply.succeeded()
+                                        ? RunningInfoBody.decode(reply.body()).threads()
+                                        : null)
+                        .map(dump -> ListenerStacks.of(dump, group, client));
+            } catch (MalformedBodyException unknownFormat) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private Explanation explanation(List<Finding> findings) {
+        List<Explanation.QueueRow> queues = evidence.queues().stream()
+                .sorted(Comparator.comparing(Queue::isBehind)
+                        .reversed()
+                        .thenComparingLong(queue -> queue.isBehind() ? -queue.lagMs() : 0)
+                        .thenComparing(queue -> TopicNames.isRetry(queue.topic().name()))
+                        .thenComparing(queue -> queue.topic().name())
+                        .thenComparing(Queue::ring)
+                        .thenComparingInt(queue -> queue.facts().queue()))
+                .map(this::row)
+                .toList();
+        Map<String, Long> queuesByClient = queues.stream()
+                .filter(queue -> !TopicNames.isRetry(queue.topic()))
+                .map(Explanation.QueueRow::client)
+                .filter(Objects::nonNull)
+                .collect(Collectors.groupingBy(client -> client, Collectors.counting()));
+        return new Explanation(
+                group,
+                findings.stream().noneMatch(Finding::needsAttention),
+                findings,
+                evidence.progress().size() == all.size() ? evidence.lag() : null,
+                evidence.members().stream()
+                        .map(member -> new Explanation.Consumer(
+                                member.id(),
+                                member.address(),
+                                member.user(),
+                                member.language(),
+                                queuesByClient.getOrDefault(member.id(), 0L)))
+                        .toList(),
+                queues,
+                evidence.progress().values().stream()
+                        .mapToInt(Progress::totalQueues)
+                        .sum(),
+                replies.problems());
+    }
+
+    private Explanation.QueueRow row(Queue queue) {
+        QueueFacts facts = queue.facts();
+        Batch batch = facts.batch();
+        return new Explanation.QueueRow(
+                facts.topic(),
+                queue.ring(),
+                facts.queue(),
+                facts.offset(),
+                facts.endOffset(),
+                facts.lag(),
+                facts.lagMs(),
+                batch == null ? null : batch.inFlight(),
+                evidence.clientOf(queue));
+    }
+}

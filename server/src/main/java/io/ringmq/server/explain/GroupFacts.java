@@ -1,0 +1,186 @@
+package io.ringmq.server.explain;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one replica knows about a consumer group: the response to EXPLAIN_GROUP. All times are ages in milliseconds, so that
+ * the facts of different nodes can be compared.
+ *
+ * @param allMembers false if {@code members} is cut off
+ * @param progress the replicated state; null unless this replica leads
+ */
+public record GroupFacts(
+        boolean oneAddress,
+        List<Member> members,
+        boolean allMembers,
+        List<Reader> readers,
+        List<QueueRead> reads,
+        List<Denial> denials,
+        List<QuotaUse> quotas,
+        List<Conflict> conflicts,
+        @Nullable Progress progress) {
+
+    /** A queue id that stands for the group's last request for messages, of any topic. */
+    public static final int ANY_QUEUE = -1;
+
+    /** The age from which a backlog is worth explaining. Stock consumers commit within 10 s. */
+    public static final long BEHIND_MS = 20_000;
+
+    /** The header of the request. */
+    public record Query(String consumerGroup) {}
+
+    /**
+     * A consumer that has sent a heartbeat.
+     *
+     * @param formerAddress the connection that had this client id before, if it was still open then
+     */
+    public record Member(
+            String id,
+            String address,
+            @Nullable String formerAddress,
+            @Nullable String user,
+            String language,
+            long joinedMs) {}
+
+    /**
+     * A connection that has asked for messages.
+     *
+     * @param id the client id, if the requests name one
+     * @param open null if another node has the connection
+     */
+    public record Reader(
+            String address,
+            @Nullable String id,
+            long firstMs,
+            long lastMs,
+            @Nullable Boolean open) {}
+
+    /**
+     * The last read of a queue.
+     *
+     * @param sinceMs the time for which this connection has been reading the queue
+     */
+    public record QueueRead(String topic, int queue, String address, long lastMs, long sinceMs) {}
+
+    /** A refused request whose user still lacks the right. */
+    public record Denial(String user, String address, String action, String resource, long lastMs) {}
+
+    /** A quota on deliveries that is nearly used up. The rate is named as the option of {@code quota set}. */
+    public record QuotaUse(String kind, String name, String rate, long limit) {}
+
+    /**
+     * Two members that disagree about a topic.
+     *
+     * @param otherFilter null if the other member does not subscribe to it
+     */
+    public record Conflict(
+            String topic,
+            String client,
+            String filter,
+            String otherClient,
+            @Nullable String otherFilter) {}
+
+    /**
+     * The group's settings and progress.
+     *
+     * @param leaderMs the time since this replica became the leader
+     * @param acknowledgedMs the time since the last acknowledgement of a popped message, at most {@code leaderMs}
+     * @param queues the queues with a lag first; at most a few thousand of {@code totalQueues}
+     * @param archiveProblem why the archive cannot be read, or null
+     */
+    public record Progress(
+            boolean exists,
+            boolean enabled,
+            boolean broadcasts,
+            boolean mayBroadcast,
+            long leaderMs,
+            long acknowledgedMs,
+            List<TopicFacts> topics,
+            List<QueueFacts> queues,
+            int totalQueues,
+            @Nullable Retries retries,
+            @Nullable String archiveProblem) {}
+
+    /**
+     * A topic that the group subscribes to or has offsets in.
+     *
+     * @param queues the number of read queues; null if this ring lacks the topic
+     * @param started whether the group has a position in it
+     * @param inPerSecond the recent rate of sends; measured only if the group is behind
+     * @param delivered whether this leader has delivered any of its messages to the group
+     */
+    public record TopicFacts(
+            String name,
+            @Nullable Integer queues,
+            boolean readable,
+            boolean subscribed,
+            boolean pops,
+            boolean started,
+            long lag,
+            double inPerSecond,
+            double outPerSecond,
+            boolean delivered,
+            @Nullable UnmatchedFilter unmatched) {}
+
+    /** A filter that rejects all of a topic's newest messages, with some of their tags. */
+    public record UnmatchedFilter(String filter, int messages, List<String> tags) {}
+
+    /**
+     * The group's position in a queue.
+     *
+     * @param offset the oldest message that the group has not finished
+     * @param lagMs the age of that message; null if there is none, or if it is unknown
+     * @param stillMs the time since a commit last advanced the offset, at most {@code leaderMs}
+     * @param arrived the messages since the oldest unfinished one of the topic; measured only if the group is behind
+     * @param archived whether only the archive has the message at the offset
+     * @param batch set if that message is in flight
+     */
+    public record QueueFacts(
+            String topic,
+            int queue,
+            long offset,
+            long endOffset,
+            long lag,
+            @Nullable Long lagMs,
+            long stillMs,
+            long arrived,
+            boolean archived,
+            @Nullable String lockOwner,
+            @Nullable Batch batch) {}
+
+    /**
+     * A popped message that is in flight.
+     *
+     * @param holder the client id that the log names, if any
+     * @param address the connection that popped it, if this leader knows that
+     * @param deliveries the number of its earlier deliveries, if it is ordered
+     * @param inFlight the queue's messages in flight
+     * @param overtaken the later messages of the queue that are finished
+     */
+    public record Batch(
+            long ageMs,
+            long visibleInMs,
+            @Nullable String holder,
+            @Nullable String address,
+            boolean ordered,
+            int deliveries,
+            int inFlight,
+            long overtaken) {}
+
+    /**
+     * The messages that the group has failed on.
+     *
+     * @param waiting the messages that wait for another attempt, or are in one
+     * @param failures the most failed attempts among a sample of them
+     * @param topic the topic of that message; null if the caller may not read it
+     * @param message the id of that message; null if the caller may not read it
+     * @param deadLetters the open dead letters of the last ten minutes
+     */
+    public record Retries(
+            long waiting,
+            int failures,
+            @Nullable String topic,
+            @Nullable String message,
+            long deadLetters) {}
+}

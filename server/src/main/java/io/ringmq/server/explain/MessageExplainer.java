@@ -1,0 +1,168 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.remoting.header.QueryHeaders.QueryMessageHeader;
+import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.MessageFacts.Basis;
+import io.ringmq.server.explain.Replies.Reply;
+import io.ringmq.server.explain.Rings.Ring;
+import io.ringmq.server.explain.Senders.Sender;
+import io.ringmq.server.explain.Story.Event;
+import io.ringmq.server.inspect.MessageView;
+import io.ringmq.server.inspect.Queries;
+import io.ringmq.server.inspect.Queries.WaitingSearch;
+import io.ringmq.server.inspect.QueryResults;
+import io.ringmq.server.inspect.QueryResults.Matches;
+import io.ringmq.server.inspect.QueryResults.Waiting;
+import io.ringmq.server.inspect.RecordJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the story of a message from the state of its ring and from traces. Every call blocks for a few seconds at most. */
+public final class MessageExplainer {
+    private static final int MAX_TRACES = 64;
+    private static final int MAX_PENDING = 5;
+
+    private final Rings rings;
+    private final List<Ring> all;
+
+    public MessageExplainer(Rings rings) {
+        this.rings = rings;
+        all = rings.all();
+    }
+
+    /**
+     * Returns the story of the message at a log position.
+     *
+     * @param group the only group of interest; empty for all
+     * @throws ExplainException if there is no such message, the user may not read it, or its ring does not respond
+     */
+    public Story stored(String ring, String topic, long position, String group) {
+        List<Ring> own = all.stream().filter(each -> each.name().equals(ring)).toList();
+        if (own.isEmpty()) {
+            throw new ExplainException(ExplainException.Reason.NOT_FOUND, ring);
+        }
+        Command request =
+                RecordJson.request(RequestCode.EXPLAIN_MESSAGE, new MessageFacts.Query(topic, position, group));
+        MessageFacts facts = Replies.ofLeaders(rings, own, request)
+                .requireFound(topic + "@" + position)
+                .all()
+                .get(0)
+                .decode(MessageFacts.class);
+        MessageView message = facts.message();
+        List<Event> events = new ArrayList<>(
+                List.of(Milestone.SENT.at(message.bornAt(), Basis.KNOWN, "address", message.bornHost())));
+        user(own, message).ifPresent(user -> events.add(Milestone.SENT_BY.at(null, Basis.ADDRESS, "user", user)));
+        if (facts.committed()) {
+            events.add(Milestone.SENT_IN_TRANSACTION.at(null, Basis.KNOWN));
+        }
+        if (facts.queued()) {
+            timer(message).ifPresent(events::add);
+            events.add(Milestone.STORED.at(
+                    message.storedAt(),
+                    Basis.KNOWN,
+                    "place",
+                    message.topic() + " " + ring + ":" + message.queue(),
+                    "offset",
+                    message.offset()));
+        }
+        List<String> unreachable = addTraces(message.id(), events);
+        return new Story(topic, ring, message.id(), false, events, facts.groups(), facts.totalGroups(), unreachable);
+    }
+
+    private Optional<String> user(List<Ring> own, MessageView message) {
+        return Replies.ofLeaders(
+                        rings, own, RecordJson.request(RequestCode.LIST_SENDERS, new Senders.Query(message.topic())))
+                .succeeded()
+                .flatMap(reply -> reply.decode(Senders.class).senders().stream())
+                .filter(sender -> sender.address().equals(message.bornHost()))
+                .map(Sender::user)
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+
+    private static Optional<Event> timer(MessageView message) {
+        String due = message.properties().getOrDefault(PropertyNames.TIMER_OUT_MS, "");
+        if (due.matches("[0-9]{1,18}")) {
+            return Optional.of(Milestone.WAS_TIMED.at(Long.parseLong(due), Basis.KNOWN));
+        }
+        boolean hadLevel = message.topic().equals(message.properties().get(PropertyNames.REAL_TOPIC))
+                && message.properties().containsKey(PropertyNames.REAL_QID);
+        return hadLevel ? Optional.of(Milestone.WAS_TIMED.at(null, Basis.KNOWN)) : Optional.empty();
+    }
+
+    /** Returns the stories of the timed messages and open transactions of a topic that have an id or a key. */
+    public List<Story> pending(String topic, String idOrKey) {
+        return Stream.of(false, true)
+                .map(transactions -> RecordJson.request(
+                        RequestCode.FIND_WAITING, new WaitingSearch(topic, transactions, idOrKey, 0, MAX_PENDING)))
+                .flatMap(request ->
+                        Replies.ofLeaders(rings, all, request).requireAllowed().succeeded())
+                .flatMap(reply -> reply.decode(Matches.class).items().stream())
+                .limit(MAX_PENDING)
+                .map(this::pending)
+                .toList();
+    }
+
+    private Story pending(Waiting waiting) {
+        List<Event> events = new ArrayList<>();
+        Command request = RecordJson.request(
+                RequestCode.LOCATE_WAITING,
+                new Queries.WaitingLocation(
+                        waiting.topic(), waiting.checks() != null, waiting.position(), waiting.dueAt()));
+        Replies.ofLeaders(
+                        rings,
+                        all.stream()
+                                .filter(ring -> ring.name().equals(waiting.ring()))
+                                .toList(),
+                        request)
+                .succeeded()
+                .map(reply -> reply.decode(QueryResults.WaitingDetail.class).message())
+                .forEach(message ->
+                        events.add(Milestone.SENT.at(message.bornAt(), Basis.KNOWN, "address", message.bornHost())));
+        Integer checks = waiting.checks();
+        events.add(
+                checks == null
+                        ? Milestone.AWAITS_TIME.at(waiting.dueAt(), Basis.KNOWN)
+                        : Milestone.AWAITS_COMMIT.at(
+                                waiting.dueAt(),
+                                Basis.KNOWN,
+                                "group",
+                                String.valueOf(waiting.producerGroup()),
+                                "checks",
+                                checks));
+        List<String> unreachable = addTraces(waiting.id(), events);
+        return new Story(waiting.topic(), waiting.ring(), waiting.id(), true, events, List.of(), 0, unreachable);
+    }
+
+    /** Adds the traces that the user may read, and returns the rings that have not responded. */
+    private List<String> addTraces(@Nullable String id, List<Event> events) {
+        if (id == null || id.isEmpty()) {
+            return List.of();
+        }
+        Replies replies = Replies.ofLeaders(
+                rings,
+                all,
+                Command.request(
+                        RequestCode.QUERY_MESSAGE,
+                        new QueryMessageHeader(
+                                TopicNames.TRACE, id, MAX_TRACES, 0, Long.MAX_VALUE, false, null, null)));
+        events.addAll(Traces.of(
+                id,
+                replies.succeeded()
+                        .flatMap(reply -> MessageLayout.readAll(reply.body().duplicate()).stream())
+                        .toList()));
+        return replies.all().stream()
+                .filter(reply -> !reply.isAnswer() && reply.code() != ResponseCode.NO_PERMISSION)
+                .map(Reply::problem)
+                .toList();
+    }
+}
