@@ -42,6 +42,7 @@ final class SurveyGenerators {
                 plain("broker-settings", RequestCode.GET_BROKER_CONFIG),
                 plain("broker-figures", RequestCode.GET_BROKER_RUNTIME_INFO),
                 plain("all-quotas", RequestCode.LIST_QUOTAS),
+                plain("outlook", RequestCode.INSPECT_OUTLOOK),
                 plain("console-overview", RequestCode.INSPECT_REPLICA),
                 plain("console-settings", RequestCode.INSPECT_SETTINGS));
     }
@@ -52,6 +53,24 @@ final class SurveyGenerators {
                 ofWide("group-settings", RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG),
                 ofWide("topic-figures", RequestCode.GET_TOPIC_STATS_INFO),
                 ofWide("group-figures", RequestCode.GET_CONSUME_STATS).withPriorityPatterns(LoadPattern.FLOOD),
+                ofWide("explain-group", RequestCode.EXPLAIN_GROUP),
+                ofWide("senders", RequestCode.LIST_SENDERS),
+                RemotingGenerator.of(
+                        "history",
+                        RequestCode.GET_HISTORY,
+                        SURVEY,
+                        d -> d.request("topic", RingFixture.WIDE, "consumerGroup", "")),
+                RemotingGenerator.of(
+                        "explain-message",
+                        RequestCode.EXPLAIN_MESSAGE,
+                        SURVEY,
+                        d -> d.request(
+                                "topic",
+                                RingFixture.LARGE,
+                                "position",
+                                d.fixture().largePosition(),
+                                "consumerGroup",
+                                "")),
                 ofWide("time-spans", RequestCode.QUERY_CONSUME_TIME_SPAN),
                 ofWide("groups-of-topic", RequestCode.QUERY_TOPIC_CONSUME_BY_WHO),
                 ofWide("topics-of-group", RequestCode.QUERY_TOPICS_BY_CONSUMER),
