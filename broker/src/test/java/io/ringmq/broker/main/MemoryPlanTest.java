@@ -251,10 +251,12 @@ class MemoryPlanTest {
                     REMEMBERED_SENDS,
                     IDEMPOTENT_PRODUCERS,
                     DEPARTED_MEMBERS,
+                    ACTIVITY,
                     KEY_CACHE,
                     CHANGE_CACHE,
                     GRPC_ROUTES -> "eviction";
             case REPLICATION -> "`SYSTEM_BUSY` (2)";
+            case HISTORY -> "further ones have none";
             case STATISTICS -> "only totals count";
             case LARGE_RESPONSES -> "`INVALID_PARAMETER` (29), also above 16 MiB";
             case DELAYED_RETRIES -> "retries count as lag later";

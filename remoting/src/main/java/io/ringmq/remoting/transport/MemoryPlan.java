@@ -76,8 +76,6 @@ public record MemoryPlan(
         PRODUCERS("producers", Scope.RING, 2),
         REPLICATION("requests waiting for replication", Scope.RING, 6.25, 8, 64),
         STATISTICS("rate statistics", Scope.RING, 2),
-        ACTIVITY("readers and senders", Scope.RING, 0.6, 0, 32),
-        HISTORY("last hour of topics and groups", Scope.RING, 0.4, 0, 32),
         LARGE_RESPONSES("lists of queues or offsets", Scope.RING, 2),
         DELAYED_RETRIES("index of delayed retries", Scope.RING, 0.5),
         KEY_CACHE("cache of compacted keys", Scope.RING, 0.4, 0, 4),
@@ -88,6 +86,8 @@ public record MemoryPlan(
 
         /** The most that the archive's cache and uploads borrow from the unused part of the budgets. */
         ARCHIVE("archive, borrowed from unused budgets", Scope.RING, 10, 1, 256),
+        ACTIVITY("readers and senders, also borrowed", Scope.RING, 2, 0, 32),
+        HISTORY("last hour of topics and groups, also borrowed", Scope.RING, 2, 0, 32),
 
         /** The requests of all ports. The minimum and the maximum apply to one pool. */
         REQUESTS("requests in flight", Scope.NODE, 12.5, 16, 128),
@@ -251,7 +251,7 @@ public record MemoryPlan(
     public long heapBytesOf(Share share) {
         return switch (share) {
             case CONNECTIONS -> connectionBytes(0);
-            case ARCHIVE -> 0;
+            case ARCHIVE, ACTIVITY, HISTORY -> 0;
             // Requests that were already read may exceed a pool by an eighth, and small frames have another eighth.
             case REQUESTS -> sharedRequestBytes().orElse(separateRequestBytes()) / 4 * 5;
             // Raft's cache of recent entries adds up to an eighth.

@@ -63,17 +63,24 @@ public final class Budgets {
 
     /** Returns the heap that the budgets allow and do not use. It is negative if they are exceeded in total. */
     public long unusedHeapBytes() {
-        return freeHeapBytes()
-                - borrowed.stream().mapToLong(LongSupplier::getAsLong).sum();
+        return freeHeapBytes() - borrowedBytes();
+    }
+
+    private long borrowedBytes() {
+        return borrowed.stream().mapToLong(LongSupplier::getAsLong).sum();
     }
 
     /**
-     * Lends heap that the budgets do not use to a cache, and returns the cache's limit. That is at most half of the free
-     * bytes, so that connections keep the other half, and at least the smallest size of the share.
+     * Lends heap that the budgets do not use to a cache, and returns the cache's limit. All caches together get at most half of the free
+     * bytes, so that connections keep the other half. Each gets at least the smallest size of its share.
+     *
+     * @param usedBytes must not wait for a lock that is held while a limit is read
      */
     public LongSupplier borrowHeap(Share share, LongSupplier usedBytes) {
         borrowed.add(usedBytes);
-        return () -> Math.max(share.of(0), Math.min(heapBytes(share), freeHeapBytes() / 2));
+        return () -> Math.max(
+                share.of(0),
+                Math.min(heapBytes(share), freeHeapBytes() / 2 - (borrowedBytes() - usedBytes.getAsLong())));
     }
 
     private long freeHeapBytes() {

@@ -57,9 +57,7 @@ public final class ExplainFeature implements Feature {
         groups = new GroupInspector(ring, sources);
         messages = new MessageInspector(ring, sources);
         history = new HourHistory(
-                ring.view(),
-                sources.counts,
-                Share.HISTORY.of(runtime.capacity().heapBytes().getAsLong()));
+                ring.view(), sources.counts, used -> ring.proposals().budgets().borrowHeap(Share.HISTORY, used));
         outlook = new OutlookInspector(ring, sources.archive.policy(), retention);
         sampling = runtime.timer()
                 .every(

@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +34,14 @@ final class HourHistory {
 
     private final SharedState view;
     private final Supplier<MessageCounts> counts;
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
     private final Map<String, Series> topics = new HashMap<>();
     private final Map<String, Series> groups = new HashMap<>();
 
     /** The minute that each slot of the series holds. */
     private final long[] minutes = new long[History.POINTS];
 
-    private long bytes;
+    private final AtomicLong bytes = new AtomicLong();
     private long lastMinute = NEVER;
     private long lastSampleMs = NEVER;
 
@@ -57,10 +60,11 @@ final class HourHistory {
         float @Nullable [] lags;
     }
 
-    HourHistory(SharedState view, Supplier<MessageCounts> counts, long maxBytes) {
+    /** @param borrow takes the heap that the history uses, and returns its limit */
+    HourHistory(SharedState view, Supplier<MessageCounts> counts, UnaryOperator<LongSupplier> borrow) {
         this.view = view;
         this.counts = counts;
-        this.maxBytes = maxBytes;
+        maxBytes = borrow.apply(bytes::get);
         Arrays.fill(minutes, NEVER);
     }
 
@@ -140,8 +144,8 @@ final class HourHistory {
     }
 
     private boolean reserve(int moreBytes, long minute) {
-        boolean fits = bytes + moreBytes <= maxBytes;
-        bytes += fits ? moreBytes : 0;
+        boolean fits = bytes.get() + moreBytes <= maxBytes.getAsLong();
+        bytes.addAndGet(fits ? moreBytes : 0);
         fullMinute = fits ? fullMinute : minute;
         return fits;
     }
@@ -158,7 +162,7 @@ final class HourHistory {
         } else if (series.rates != null && Math.abs(minute - series.activeMinute) >= History.POINTS) {
             series.rates = null;
             series.lags = null;
-            bytes -= VALUES_BYTES;
+            bytes.addAndGet(-VALUES_BYTES);
         }
         if (series.rates != null && series.lags != null) {
             series.rates[slot(minute)] = (float) rate;
@@ -201,10 +205,6 @@ final class HourHistory {
     }
 
     private void release(@Nullable Series series) {
-        bytes -= series == null ? 0 : SERIES_BYTES + (series.rates == null ? 0 : VALUES_BYTES);
-    }
-
-    synchronized long heapBytes() {
-        return bytes;
+        bytes.addAndGet(series == null ? 0 : -(SERIES_BYTES + (series.rates == null ? 0 : VALUES_BYTES)));
     }
 }

@@ -160,10 +160,7 @@ final class RingFeatures {
         records = new MessageRecords(
                 identity.address(), new StoreClock(runtime.clock(), proposals.clock()), settings.delayLevels(), view);
         commits = makeCommits(toLeader);
-        traffic = TrafficStats.startingNow(
-                runtime.clock(),
-                runtime.monotonicClock(),
-                runtime.capacity().heapBytes().getAsLong());
+        traffic = makeTraffic();
         view.onConsumption(new ConsumptionRates(view, traffic, group::isLeader));
         delayedRetries = new DelayedRetryIndex(
                 view, stored, runtime.capacity().heapBytes().getAsLong());
@@ -187,6 +184,14 @@ final class RingFeatures {
         addMessaging(replies, sends, zones);
         addTools(routes, verification, admin);
         parts.deletions().listen(this::forget);
+    }
+
+    private TrafficStats makeTraffic() {
+        return TrafficStats.startingNow(
+                runtime.clock(),
+                runtime.monotonicClock(),
+                runtime.capacity().heapBytes().getAsLong(),
+                used -> budgets().borrowHeap(Share.ACTIVITY, used));
     }
 
     private OffsetCommits makeCommits(Peers toLeader) {

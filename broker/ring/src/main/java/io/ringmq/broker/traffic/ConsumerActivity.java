@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,10 @@ public final class ConsumerActivity {
     private static final int MAX_DENIALS = 10;
 
     private final Clock clock;
-    private final RecentEntries<Key, Reads> queues;
-    private final RecentEntries<Key, Receivers> receivers;
-    private final RecentEntries<String, Client> clients;
-    private final RecentEntries<DenialKey, Refused> denials;
+    private final BoundedEntries<Key, Reads> queues;
+    private final BoundedEntries<Key, Receivers> receivers;
+    private final BoundedEntries<String, Client> clients;
+    private final BoundedEntries<DenialKey, Refused> denials;
 
     private record Key(String group, String topic, int queueId) {
         static Key of(String group) {
@@ -57,7 +58,7 @@ public final class ConsumerActivity {
     private record DenialKey(String group, String user, String address, Right right) {}
 
     /** The fields are not updated together, which at worst mixes two readers for a moment. */
-    private static final class Reads extends RecentEntries.Entry {
+    private static final class Reads extends BoundedEntries.Entry {
         volatile @Nullable String address;
         volatile long sinceMs;
         volatile long readMs;
@@ -79,7 +80,7 @@ public final class ConsumerActivity {
     }
 
     /** The connections that have popped a queue, by the first offset of each run. An empty address is unknown. */
-    private static final class Receivers extends RecentEntries.Entry {
+    private static final class Receivers extends BoundedEntries.Entry {
         private final TreeMap<Long, String> runs = new TreeMap<>();
 
         Receivers(Key key, long nowMs) {
@@ -105,7 +106,7 @@ public final class ConsumerActivity {
         }
     }
 
-    private static final class Client extends RecentEntries.Entry {
+    private static final class Client extends BoundedEntries.Entry {
         final @Nullable String id;
         final long firstMs;
         final boolean isStock;
@@ -120,7 +121,7 @@ public final class ConsumerActivity {
         }
     }
 
-    private static final class Refused extends RecentEntries.Entry {
+    private static final class Refused extends BoundedEntries.Entry {
         final BooleanSupplier persists;
 
         Refused(DenialKey key, BooleanSupplier persists, long nowMs) {
@@ -135,12 +136,12 @@ public final class ConsumerActivity {
         }
     }
 
-    ConsumerActivity(Clock clock, long maxBytes) {
+    ConsumerActivity(Clock clock, LongSupplier maxBytes) {
         this.clock = clock;
-        queues = new RecentEntries<>(maxBytes / 100 * 50);
-        receivers = new RecentEntries<>(maxBytes / 100 * 30);
-        clients = new RecentEntries<>(maxBytes / 100 * 17);
-        denials = new RecentEntries<>(maxBytes / 100 * 3);
+        queues = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 50);
+        receivers = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 30);
+        clients = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 17);
+        denials = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
     }
 
     /** Records a valid pull, whose consumer has received the messages before its offset. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the connections that have sent to each topic through this replica. Nothing is replicated. Thread-safe. */
@@ -23,7 +24,7 @@ public final class ProducerActivity {
     private static final long BUCKET_MS = 30_000;
 
     private final Clock clock;
-    private final RecentEntries<Key, Sends> senders;
+    private final BoundedEntries<Key, Sends> senders;
 
     private record Key(
             String topic,
@@ -31,7 +32,7 @@ public final class ProducerActivity {
             @Nullable String user) {}
 
     /** The rate covers the current bucket and the previous one. */
-    private static final class Sends extends RecentEntries.Entry {
+    private static final class Sends extends BoundedEntries.Entry {
         final @Nullable String grpcClient;
         final @Nullable String group;
         final boolean isStock;
@@ -86,9 +87,9 @@ public final class ProducerActivity {
         }
     }
 
-    ProducerActivity(Clock clock, long maxBytes) {
+    ProducerActivity(Clock clock, LongSupplier maxBytes) {
         this.clock = clock;
-        senders = new RecentEntries<>(maxBytes);
+        senders = new BoundedEntries<>(maxBytes);
     }
 
     private static int length(@Nullable String name) {

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,13 +102,13 @@ public final class TrafficStats {
      */
     public record Flow(String topic, String group, int rank, long messages, long bytes) {}
 
-    private TrafficStats(Clock day, Clock clock, long heapBytes) {
+    private TrafficStats(Clock day, Clock clock, long heapBytes, UnaryOperator<LongSupplier> borrow) {
         // Each of the two sets of counters gets half of the share.
         maxCounted = (int) Math.min(MAX_COUNTED, Share.STATISTICS.of(heapBytes) / 2 / COUNTED_BYTES);
         this.clock = clock;
-        long activityBytes = Share.ACTIVITY.of(heapBytes);
-        consumers = new ConsumerActivity(clock, activityBytes / 4 * 3);
-        producers = new ProducerActivity(clock, activityBytes / 4);
+        LongSupplier maxBytes = borrow.apply(this::activityBytes);
+        consumers = new ConsumerActivity(clock, () -> maxBytes.getAsLong() / 4 * 3);
+        producers = new ProducerActivity(clock, () -> maxBytes.getAsLong() / 4);
         storedRates = new RateMeter(clock);
         readRates = new RateMeter(clock);
         storedDays = new DayTotals(day);
@@ -123,9 +125,15 @@ public final class TrafficStats {
      * @param day the clock that determines when a day begins
      * @param monotonic the monotonic clock that measures elapsed time
      * @param heapBytes the ring's share of the heap
+     * @param borrow takes the heap that readers and senders use, and returns their limit
      */
-    public static TrafficStats startingNow(Clock day, Clock monotonic, long heapBytes) {
-        return new TrafficStats(day, monotonic, heapBytes);
+    public static TrafficStats startingNow(
+            Clock day, Clock monotonic, long heapBytes, UnaryOperator<LongSupplier> borrow) {
+        return new TrafficStats(day, monotonic, heapBytes, borrow);
+    }
+
+    private long activityBytes() {
+        return consumers.heapBytes() + producers.heapBytes();
     }
 
     /** Counts messages that were stored at a client's request. */

@@ -28,7 +28,10 @@ class CompactedPullsStressTest {
     private final TestRing ring = new TestRing();
     private final StoredMessages stored = new StoredMessages(ring.group().log(), ring.view());
     private final QueueScanner reader = new QueueScanner(
-            ring.view(), stored, PullLimits.defaults(), TrafficStats.startingNow(ring.timer, ring.timer, 1 << 20));
+            ring.view(),
+            stored,
+            PullLimits.defaults(),
+            TrafficStats.startingNow(ring.timer, ring.timer, 1 << 20, used -> () -> 0));
 
     @Test
     void aReaderAtTheEndHasEveryKey() {

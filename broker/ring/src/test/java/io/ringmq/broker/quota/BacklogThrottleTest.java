@@ -104,7 +104,7 @@ class BacklogThrottleTest {
 
     @Test
     void aConsumerMayReadFasterThanItsTopicGrowsAndGetsItsResponseInTime() {
-        TrafficStats traffic = TrafficStats.startingNow(ring.timer, ring.timer, ring.heapBytes);
+        TrafficStats traffic = TrafficStats.startingNow(ring.timer, ring.timer, ring.heapBytes, used -> () -> 0);
         traffic.stored("t", 1, 100_000_000);
         BacklogThrottle throttle = new BacklogThrottle(ring.group(), traffic, ring.timer);
         long bytes = 15_000_000;

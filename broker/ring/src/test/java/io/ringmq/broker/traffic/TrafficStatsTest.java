@@ -18,7 +18,7 @@ class TrafficStatsTest {
     private static final long MIDNIGHT_MS = 19_675L * 24 * HOUR_MS;
 
     private final ManualTimer clock = new ManualTimer(MIDNIGHT_MS);
-    private final TrafficStats traffic = TrafficStats.startingNow(clock, clock, Long.MAX_VALUE);
+    private final TrafficStats traffic = TrafficStats.startingNow(clock, clock, Long.MAX_VALUE, used -> () -> 0);
 
     private BrokerStatsBody stats(String name, String key) {
         return Objects.requireNonNull(traffic.stats(name, key));
@@ -113,7 +113,7 @@ class TrafficStatsTest {
 
     @Test
     void aSmallHeapCountsFewerTopicsAndRemembersFewerPulls() {
-        TrafficStats small = TrafficStats.startingNow(clock, clock, 200 * TrafficStats.COUNTED_BYTES);
+        TrafficStats small = TrafficStats.startingNow(clock, clock, 200 * TrafficStats.COUNTED_BYTES, used -> () -> 0);
         IntStream.range(0, 3).forEach(i -> small.stored("t" + i, 1, 1));
         assertNotNull(small.stats("TOPIC_PUT_NUMS", "t1"));
         assertNull(small.stats("TOPIC_PUT_NUMS", "t2"));

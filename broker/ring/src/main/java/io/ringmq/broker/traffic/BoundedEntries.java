@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * A map within a limit in bytes. When it is full, the quarter that has been idle for longest is dropped, so that the cost
  * of eviction is spread over many additions. Thread-safe; a lookup takes no lock.
  */
-final class RecentEntries<K, V extends RecentEntries.Entry> {
+final class BoundedEntries<K, V extends BoundedEntries.Entry> {
     private final Map<K, V> entries = new ConcurrentHashMap<>();
-    private final long maxBytes;
-    private long bytes;
+    private final LongSupplier limit;
+    private final AtomicLong bytes = new AtomicLong();
 
     /** The last use of the most recently used entry that has been dropped. */
     private volatile long droppedUseMs = Long.MIN_VALUE;
@@ -35,8 +37,8 @@ final class RecentEntries<K, V extends RecentEntries.Entry> {
 
     private record Aged<K>(K key, long lastMs) {}
 
-    RecentEntries(long maxBytes) {
-        this.maxBytes = maxBytes;
+    BoundedEntries(LongSupplier limit) {
+        this.limit = limit;
     }
 
     @Nullable
@@ -50,10 +52,11 @@ final class RecentEntries<K, V extends RecentEntries.Entry> {
         if (known != null) {
             return known;
         }
-        if (bytes + sizeOf(entry) > maxBytes) {
-            evict();
+        long maxBytes = limit.getAsLong();
+        if (bytes.get() + sizeOf(entry) > maxBytes) {
+            evict(maxBytes / 4 * 3);
         }
-        bytes += sizeOf(entry);
+        bytes.addAndGet(sizeOf(entry));
         entries.put(key, entry);
         return entry;
     }
@@ -62,11 +65,11 @@ final class RecentEntries<K, V extends RecentEntries.Entry> {
         return entry.heapBytes;
     }
 
-    private void evict() {
+    private void evict(long keptBytes) {
         List<Aged<K>> oldestFirst = new ArrayList<>();
         entries.forEach((key, entry) -> oldestFirst.add(new Aged<>(key, entry.lastMs)));
         oldestFirst.sort(Comparator.comparingLong(Aged::lastMs));
-        for (int i = 0; i < oldestFirst.size() && bytes > maxBytes / 4 * 3; i++) {
+        for (int i = 0; i < oldestFirst.size() && bytes.get() > keptBytes; i++) {
             remove(oldestFirst.get(i).key);
             droppedUseMs = Math.max(droppedUseMs, oldestFirst.get(i).lastMs);
         }
@@ -74,7 +77,7 @@ final class RecentEntries<K, V extends RecentEntries.Entry> {
 
     private void remove(K key) {
         V gone = entries.remove(key);
-        bytes -= gone == null ? 0 : sizeOf(gone);
+        bytes.addAndGet(gone == null ? 0 : -sizeOf(gone));
     }
 
     synchronized void removeIf(Predicate<K> unwanted) {
@@ -90,7 +93,7 @@ final class RecentEntries<K, V extends RecentEntries.Entry> {
         entries.forEach(visitor);
     }
 
-    synchronized long bytes() {
-        return bytes;
+    long bytes() {
+        return bytes.get();
     }
 }
