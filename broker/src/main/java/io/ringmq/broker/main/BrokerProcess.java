@@ -154,12 +154,13 @@ public final class BrokerProcess implements AutoCloseable {
                 NodeSecurity.warning(config),
                 certificates);
         AdminAccess admin = admin(data, node);
-        NodeBackup backup = resources.add(new NodeBackup(config, admin == null ? null : admin.key()));
+        AdminKey key = admin == null ? null : admin.key();
+        NodeBackup backup = resources.add(new NodeBackup(config, key));
         NodeAccess access = access(admin);
         EventLoops loops =
                 resources.add(new EventLoops("client-io", config.network().ioThreads(), memory.limits()));
         RemotingClient remoting = client(loops, access, raftTls.outboundTls() ? certificates : null);
-        NodeMonitor monitor = new NodeMonitor(config, node, access, space, Clock.systemUTC(), certificates);
+        NodeMonitor monitor = new NodeMonitor(config, node, access, key, space, Clock.systemUTC(), certificates);
         RaftHost host = startRaft(data, space, raftTls, admin, monitor);
         NodeHttp.start(config, http, monitor, resources);
         Services services = new Services(timer, monitor, remoting, space, maintenance, admin, tls, served, backup);

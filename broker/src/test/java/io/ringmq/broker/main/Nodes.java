@@ -397,11 +397,16 @@ final class Nodes implements AutoCloseable {
     }
 
     Page http(int node, String path) {
+        return http(node, path, Map.of());
+    }
+
+    Page http(int node, String path, Map<String, String> headers) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create("http://" + address(raftPort(node) + 1) + path)
                             .toURL()
                             .openConnection();
+            headers.forEach(connection::setRequestProperty);
             int status = connection.getResponseCode();
             try (InputStream body = status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
                 return new Page(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));

@@ -31,7 +31,7 @@ record RouteMonitor(
     private static final long LEADER_ID = 0;
 
     @Override
-    public void collect(Samples all, Map<String, String> query) {
+    public void collect(Samples all, Map<String, String> query, boolean hasToken) {
         RouteTable table = routes.current();
         Samples nodeSamples = all.with("node_type", "nameserver");
         nodeSamples.addSecurityMetrics(

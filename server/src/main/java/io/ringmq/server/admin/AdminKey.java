@@ -51,6 +51,7 @@ public final class AdminKey {
     private static final char ADDRESSEE_SEPARATOR = '@';
     private static final int NUMBER_CHARS = 16;
     private static final String ALGORITHM = "HmacSHA256";
+    private static final String METRICS_PURPOSE = "metrics token";
     private static final int MIN_BYTES = 32;
     private static final int MAX_BYTES = 4096;
 
@@ -102,6 +103,25 @@ public final class AdminKey {
         // No signed request has this code.
         Command label = Command.request(-1, Map.of("purpose", purpose));
         return all().map(each -> signature(each, label)).toList();
+    }
+
+    /**
+     * Returns the bearer token with which a scraper sees the names of topics and groups. It grants nothing else, and
+     * does not reveal the key. Scrapers store it, so it must be the same in every release.
+     */
+    public String metricsToken() {
+        return HexFormat.of().formatHex(derive(METRICS_PURPOSE).get(0));
+    }
+
+    /** Returns whether this is the {@link #metricsToken} of an accepted key. Compares in constant time. */
+    public boolean acceptsMetricsToken(String token) {
+        byte[] given = token.getBytes(StandardCharsets.UTF_8);
+        boolean accepted = false;
+        for (byte[] derived : derive(METRICS_PURPOSE)) {
+            byte[] expected = HexFormat.of().formatHex(derived).getBytes(StandardCharsets.US_ASCII);
+            accepted |= MessageDigest.isEqual(expected, given);
+        }
+        return accepted;
     }
 
     /** Returns whether a request has an admin signature, valid or not. */

@@ -11,6 +11,7 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.http.Problem.Severity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class MonitoringEndpoints implements AutoCloseable {
     private static final int MAX_WAITING_SCRAPES = 8;
 
     private static final String RING = "ring";
+    private static final String BEARER = "Bearer";
     private static final JsonFactory JSON = new JsonFactory();
     private static final Problem CHECK_TIMED_OUT = new Problem(
             Severity.NOT_READY,
@@ -49,8 +51,20 @@ public final class MonitoringEndpoints implements AutoCloseable {
 
     /** The monitored process. Scrapes and checks each run on a dedicated thread, and may block. */
     public interface Subject {
-        /** Adds the current values. */
-        void collect(Samples samples, Map<String, String> query);
+        /**
+         * Adds the current values.
+         *
+         * @param hasToken whether the scrape has a metrics token of {@link #tokenKey}
+         */
+        void collect(Samples samples, Map<String, String> query, boolean hasToken);
+
+        /**
+         * Returns the key whose metrics token shows more, or null if all scrapes see the same and tokens are ignored.
+         * Does not block.
+         */
+        default @Nullable AdminKey tokenKey() {
+            return null;
+        }
 
         /** Returns the current problems, or an empty list if the process is healthy. */
         List<Problem> problems();
@@ -125,15 +139,42 @@ public final class MonitoringEndpoints implements AutoCloseable {
     }
 
     private CompletableFuture<HttpResponse> metrics(HttpRequest request) {
+        AdminKey key = subject.tokenKey();
+        String token = bearerToken(request);
+        if (key != null && token != null && !key.acceptsMetricsToken(token)) {
+            return CompletableFuture.completedFuture(wrongToken());
+        }
+        boolean hasToken = key != null && token != null;
         HttpResponse timedOut =
                 HttpResponse.text(503, "no metrics within " + SCRAPE_TIMEOUT_MS + " ms; /health may say why");
-        return CompletableFuture.supplyAsync(() -> scrape(request.query()), scraper)
+        return CompletableFuture.supplyAsync(() -> scrape(request.query(), hasToken), scraper)
                 .completeOnTimeout(timedOut, SCRAPE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private HttpResponse scrape(Map<String, String> query) {
+    /** Returns null for other schemes too, because a proxy may pass on its own login. */
+    private static @Nullable String bearerToken(HttpRequest request) {
+        String header = request.header("Authorization");
+        if (header == null) {
+            return null;
+        }
+        String[] parts = header.strip().split("\\s+", 2);
+        if (!parts[0].equalsIgnoreCase(BEARER)) {
+            return null;
+        }
+        return parts.length == 2 ? parts[1] : "";
+    }
+
+    private static HttpResponse wrongToken() {
+        return HttpResponse.text(
+                        401,
+                        "this is not the cluster's metrics token; send the one that 'ringmq cluster metrics-token'"
+                                + " prints, or no Authorization header to get only totals")
+                .withHeader("WWW-Authenticate", BEARER + " error=\"invalid_token\"");
+    }
+
+    private HttpResponse scrape(Map<String, String> query, boolean hasToken) {
         Samples samples = new Samples();
-        subject.collect(samples, query);
+        subject.collect(samples, query, hasToken);
         samples.counter(
                 "ringmq_http_displaced_total",
                 "HTTP connections evicted at the connection or memory limit.",

@@ -201,6 +201,36 @@ class AdminKeyTest {
     }
 
     @Test
+    void theMetricsTokenIsTheSameInEveryRelease() {
+        assertEquals("cae2fe7beea70b715fa9cc00599ef6b134ead63c844890c0f2fcb54aa8309eaf", KEY.metricsToken());
+    }
+
+    @Test
+    void theMetricsTokensOfBothKeysOfARotationAreAccepted() {
+        AdminKey next = AdminKey.of(HEX);
+        AdminKey both = KEY.alsoAccepting(next);
+
+        assertEquals(KEY.metricsToken(), both.metricsToken());
+        assertTrue(both.acceptsMetricsToken(KEY.metricsToken()));
+        assertTrue(both.acceptsMetricsToken(next.metricsToken()));
+        for (String wrong :
+                List.of(next.metricsToken(), SECRET, "", KEY.metricsToken().substring(1))) {
+            assertFalse(KEY.acceptsMetricsToken(wrong), wrong);
+        }
+    }
+
+    @Test
+    void theMetricsTokenIsNeitherAKeyNorASignature() {
+        String token = KEY.metricsToken();
+        Command label = Command.request(-1, Map.of("purpose", "metrics token")).withField("adminSignature", token);
+
+        assertFalse(KEY.matches(token));
+        assertNull(KEY.verify(AdminKey.of(token).sign(REQUEST, 1, 1)));
+        assertNull(KEY.verify(label));
+        assertNull(KEY.verify(label.withField("adminTime", "1").withField("adminNonce", "1")));
+    }
+
+    @Test
     void neverRevealsItsSecret() {
         assertFalse(KEY.toString().contains("secret"));
     }

@@ -3,6 +3,7 @@ package io.ringmq.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.http.Problem.Severity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,14 +22,25 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MonitoringEndpointsTest implements MonitoringEndpoints.Subject {
+    private static final AdminKey KEY = AdminKey.of("k".repeat(32));
+
     private final HttpServer server = new HttpServer(HttpServer.Options.defaults("127.0.0.1", 0), null);
     private final MonitoringEndpoints monitoring = MonitoringEndpoints.serve(server, this);
     private volatile CompletableFuture<List<Problem>> found = CompletableFuture.completedFuture(List.of());
     private int port;
     private volatile List<String> rings = List.of("r", "s");
+    private volatile @Nullable AdminKey tokenKey;
 
     @Override
-    public void collect(Samples samples, Map<String, String> query) {
+    public @Nullable AdminKey tokenKey() {
+        return tokenKey;
+    }
+
+    @Override
+    public void collect(Samples samples, Map<String, String> query, boolean hasToken) {
+        if (hasToken) {
+            samples.counter("hidden_total", "Hidden things.", 1);
+        }
         samples.with("name", "<b>\"\n\\中").counter("things_total", "Things.", 3);
         samples.histogram("wait_seconds", "Waits.", List.of(500L), List.of(1L, 2L), 2_500, 1e3);
     }
@@ -61,9 +73,14 @@ class MonitoringEndpointsTest implements MonitoringEndpoints.Subject {
     }
 
     private String get(String path) {
+        return get(path, Map.of());
+    }
+
+    private String get(String path, Map<String, String> headers) {
         try {
             HttpURLConnection connection = (HttpURLConnection)
                     URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+            headers.forEach(connection::setRequestProperty);
             connection.setReadTimeout(20_000);
             int status = connection.getResponseCode();
             try (InputStream in = status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
@@ -92,6 +109,38 @@ class MonitoringEndpointsTest implements MonitoringEndpoints.Subject {
         assertEquals(
                 "503 {\"ok\":false,\"problems\":[{\"ring\":\"r\",\"code\":\"c\",\"reason\":\"\\\"why\\\"\"}]}\n",
                 get("/ready"));
+    }
+
+    private String scrape(String authorization) {
+        return get("/metrics", Map.of("Authorization", authorization));
+    }
+
+    private static void assertScraped(boolean showsHidden, String response) {
+        assertTrue(response.startsWith("200 "), response);
+        assertEquals(showsHidden, response.contains("hidden_total"), response);
+    }
+
+    @Test
+    void onlyAScrapeWithTheTokenSeesMore() {
+        tokenKey = KEY;
+
+        assertScraped(true, scrape("Bearer " + KEY.metricsToken()));
+        assertScraped(true, scrape("bearer  " + KEY.metricsToken()));
+        assertScraped(false, get("/metrics"));
+        assertScraped(false, scrape("Basic " + KEY.metricsToken()));
+    }
+
+    @Test
+    void aWrongTokenIsRefusedOnlyWhereATokenMatters() {
+        assertScraped(false, scrape("Bearer wrong"));
+        assertScraped(false, scrape("Bearer " + KEY.metricsToken()));
+
+        tokenKey = KEY;
+        for (String header : List.of("Bearer wrong", "Bearer", "Bearer " + KEY.metricsToken() + " 0")) {
+            String response = scrape(header);
+            assertTrue(response.matches("401 .*'ringmq cluster metrics-token'.*\n"), response);
+        }
+        assertTrue(get("/health", Map.of("Authorization", "Bearer wrong")).startsWith("200 "));
     }
 
     @Test

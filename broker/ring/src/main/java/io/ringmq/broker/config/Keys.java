@@ -109,7 +109,9 @@ final class Keys {
             0,
             20_000,
             "Maximum topics, groups or topic-group pairs with their own series per metric and ring; the rest are"
-                    + " summed. Metrics need no login, so the default is 0 with accessControl=enforcing.");
+                    + " summed. With accessControl=enforcing, only scrapes with the"
+                    + " [metrics token](../how-to/monitoring.md#scrape-a-secured-cluster) get names, unless this key"
+                    + " is set: then every scrape does.");
 
     static final SettingKey<Boolean> SUPERVISED = SettingKey.flag(
             "supervised",

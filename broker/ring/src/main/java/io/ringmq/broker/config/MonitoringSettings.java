@@ -15,8 +15,10 @@ import java.util.OptionalInt;
  * @param healthPort empty if the node has no separate port for health checks
  * @param zone the node's zone; empty if none is set
  * @param maxNames the maximum number of topics, groups or pairs of both that get their own series in a metric
+ * @param namesNeedToken whether a scrape without the metrics token gets only totals
  */
-public record MonitoringSettings(OptionalInt httpPort, OptionalInt healthPort, String zone, int maxNames) {
+public record MonitoringSettings(
+        OptionalInt httpPort, OptionalInt healthPort, String zone, int maxNames, boolean namesNeedToken) {
     static final SettingKey<OptionalInt> HEALTH_PORT = SettingKey.plain(
             "healthPort",
             "none",
@@ -27,13 +29,19 @@ public record MonitoringSettings(OptionalInt httpPort, OptionalInt healthPort, S
 
     static MonitoringSettings of(Settings values) {
         String zone = values.get(Keys.ZONE);
-        boolean hideNames = !values.isGiven(Keys.METRICS_MAX_NAMES)
+        boolean namesNeedToken = !values.isGiven(Keys.METRICS_MAX_NAMES)
                 && values.get(ServerKeys.ACCESS_CONTROL) == AccessSettings.Mode.ENFORCING;
         return new MonitoringSettings(
                 values.get(Keys.HTTP_PORT),
                 values.get(HEALTH_PORT),
                 zone.equalsIgnoreCase("none") ? "" : zone,
-                hideNames ? 0 : values.get(Keys.METRICS_MAX_NAMES));
+                values.get(Keys.METRICS_MAX_NAMES),
+                namesNeedToken);
+    }
+
+    /** Returns the limit on names for one scrape. */
+    public int maxNamesFor(boolean hasToken) {
+        return namesNeedToken && !hasToken ? 0 : maxNames;
     }
 
     /** Returns the conflict between these settings and the node's, if there is one. */

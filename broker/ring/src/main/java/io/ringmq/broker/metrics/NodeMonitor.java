@@ -13,6 +13,7 @@ import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.rpc.ZoneCompression;
 import io.ringmq.remoting.Release;
 import io.ringmq.remoting.tls.TlsFiles;
+import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.http.MonitoringEndpoints;
 import io.ringmq.server.http.Problem;
 import io.ringmq.server.http.Problem.Severity;
@@ -31,6 +32,7 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
     private final BrokerConfig config;
     private final AdminNode node;
     private final NodeAccess access;
+    private final @Nullable AdminKey key;
     private final WriteGate gate;
     private final Clock clock;
     private final @Nullable TlsFiles certificates;
@@ -47,11 +49,13 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
             BrokerConfig config,
             AdminNode node,
             NodeAccess access,
+            @Nullable AdminKey key,
             WriteGate gate,
             Clock clock,
             @Nullable TlsFiles certificates) {
         this.certificates = certificates;
         this.access = access;
+        this.key = key;
         this.config = config;
         this.node = node;
         this.gate = gate;
@@ -94,7 +98,12 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
     }
 
     @Override
-    public void collect(Samples all, Map<String, String> query) {
+    public @Nullable AdminKey tokenKey() {
+        return config.monitoring().namesNeedToken() ? key : null;
+    }
+
+    @Override
+    public void collect(Samples all, Map<String, String> query, boolean hasToken) {
         Samples nodeSamples = all.with("cluster", config.node().clusterName())
                 .with("node_type", "broker")
                 .with("member", config.node().nodeId());
@@ -104,7 +113,7 @@ public final class NodeMonitor implements MonitoringEndpoints.Subject {
         addDiskMetrics(nodeSamples);
         replication.accept(nodeSamples);
         grpc.accept(nodeSamples);
-        SeriesSelector names = SeriesSelector.of(config.monitoring().maxNames(), query);
+        SeriesSelector names = SeriesSelector.of(config.monitoring().maxNamesFor(hasToken), query);
         // To RocketMQ a ring is one broker, whose name is its node_id.
         rings.forEach((name, ring) -> {
             if (!retired.contains(name)) {

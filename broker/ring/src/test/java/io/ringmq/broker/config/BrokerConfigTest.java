@@ -159,12 +159,16 @@ class BrokerConfigTest {
     void httpIsOffByDefaultAndAccessControlHidesNamesInMetrics() {
         Map<String, String> keys = new HashMap<>(Map.of("nodeId", "n0", "members", "n0=127.0.0.1:1", "dataDir", "/d"));
         assertEquals(
-                new MonitoringSettings(OptionalInt.empty(), OptionalInt.empty(), "", 100),
+                new MonitoringSettings(OptionalInt.empty(), OptionalInt.empty(), "", 100, false),
                 BrokerConfig.of("test", keys).monitoring());
         keys.putAll(Map.of("accessControl", "enforcing", "adminKeyFile", "/k"));
-        assertEquals(0, BrokerConfig.of("test", keys).monitoring().maxNames());
+        assertEquals(0, BrokerConfig.of("test", keys).monitoring().maxNamesFor(false));
+        assertEquals(100, BrokerConfig.of("test", keys).monitoring().maxNamesFor(true));
+        keys.put("metricsMaxNames", "0");
+        assertEquals(0, BrokerConfig.of("test", keys).monitoring().maxNamesFor(true));
         keys.put("metricsMaxNames", "7");
-        assertEquals(7, BrokerConfig.of("test", keys).monitoring().maxNames());
+        assertEquals(7, BrokerConfig.of("test", keys).monitoring().maxNamesFor(false));
+        assertEquals(7, BrokerConfig.of("test", keys).monitoring().maxNamesFor(true));
         keys.put("httpPort", "10911");
         assertTrue(assertThrows(ConfigException.class, () -> BrokerConfig.of("test", keys))
                 .toString()
