@@ -31,6 +31,7 @@ public final class ClusterCommand {
                 .addSubcommand(new RetireRingCommand(session))
                 .addSubcommand(new CheckRingsCommand(session))
                 .addSubcommand(new RenewCommand(session))
+                .addSubcommand(new MetricsTokenCommand(session))
                 .addSubcommand(new SecretsCommand(session));
     }
 }

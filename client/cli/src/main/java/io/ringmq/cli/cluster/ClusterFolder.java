@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 record ClusterFolder(Path dir) {
     static final String ADMIN_KEY = "admin.key";
     static final String SUPER_USER = "super-user.yml";
+    static final String METRICS_TOKEN = "metrics.token";
     static final String AUTHORITY_CERTIFICATE = "authority.pem";
     static final String AUTHORITY_KEY = "authority.key";
     static final String NODE_CERTIFICATE = "node.pem";

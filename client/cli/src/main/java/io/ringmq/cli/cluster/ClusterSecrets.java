@@ -1,6 +1,7 @@
 package io.ringmq.cli.cluster;
 
 import io.ringmq.cli.session.CliException;
+import io.ringmq.server.admin.AdminKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ record ClusterSecrets(SecretStore store, List<String> pods, List<String> claims,
     enum Result {
         KEPT,
         CREATED,
+        UPDATED,
         RENEWED
     }
 
@@ -37,11 +39,12 @@ record ClusterSecrets(SecretStore store, List<String> pods, List<String> claims,
     private static final String TRUSTED = "ca.crt";
     private static final Duration RENEW_BEFORE = Duration.ofDays(CertificateOptions.DEFAULT_DAYS / 2);
 
-    /** Makes sure that there is a secret with an admin key and a super user. */
+    /** Makes sure that there is a secret with an admin key, its metrics token and a super user. */
     Result ensureAuth(String name) throws IOException {
-        if (store.read(name).isPresent()) {
+        Optional<Map<String, String>> old = store.read(name);
+        if (old.isPresent()) {
             markClaims();
-            return Result.KEPT;
+            return ensureMetricsToken(name, old.get());
         }
         requireNoRunningPod(name);
         for (String claim : claims) {
@@ -51,15 +54,37 @@ record ClusterSecrets(SecretStore store, List<String> pods, List<String> claims,
                         + "; restore that Secret, or delete the claims to start empty");
             }
         }
+        String adminKey = InitCommand.newAdminKey();
         store.write(
                 name,
                 Map.of(
                         ClusterFolder.ADMIN_KEY,
-                        InitCommand.newAdminKey(),
+                        adminKey,
+                        ClusterFolder.METRICS_TOKEN,
+                        metricsToken(name, adminKey),
                         ClusterFolder.SUPER_USER,
                         InitCommand.newSuperUser()));
         markClaims();
         return Result.CREATED;
+    }
+
+    /** A secret of an earlier release has no token, and one whose key was rotated has that of the old key. */
+    private Result ensureMetricsToken(String name, Map<String, String> files) throws IOException {
+        String token = metricsToken(name, files.getOrDefault(ClusterFolder.ADMIN_KEY, ""));
+        if (token.equals(files.get(ClusterFolder.METRICS_TOKEN))) {
+            return Result.KEPT;
+        }
+        store.write(name, Map.of(ClusterFolder.METRICS_TOKEN, token));
+        return Result.UPDATED;
+    }
+
+    /** The token has no line break, because the Prometheus operator copies it into a header as it is. */
+    private static String metricsToken(String name, String adminKey) {
+        try {
+            return AdminKey.of(adminKey).metricsToken();
+        } catch (IllegalArgumentException e) {
+            throw foreign(name, ClusterFolder.ADMIN_KEY, e);
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Fields;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.cli.terminal.OutputTable;
+import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.profile.ProfileKey;
 import io.ringmq.server.profile.Profiles;
 import java.io.IOException;
@@ -152,7 +153,8 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private Map<String, String> files(List<NodeSettings> settings) throws GeneralSecurityException {
-        Map<String, String> shared = new HashMap<>(Map.of(ClusterFolder.ADMIN_KEY, newAdminKey()));
+        String adminKey = newAdminKey();
+        Map<String, String> shared = new HashMap<>(Map.of(ClusterFolder.ADMIN_KEY, adminKey));
         Map<String, String> files = new HashMap<>();
         if (open) {
             certificates.requireNone();
@@ -160,6 +162,7 @@ final class InitCommand implements Callable<Integer> {
             Instant now = session.clock().instant();
             Authority authority = Authority.create(now);
             files.put(ClusterFolder.AUTHORITY_KEY, Authority.pem(authority.key()));
+            files.put(ClusterFolder.METRICS_TOKEN, AdminKey.of(adminKey).metricsToken() + "\n");
             shared.put(ClusterFolder.AUTHORITY_CERTIFICATE, Authority.pem(authority.certificate()));
             shared.put(ClusterFolder.SUPER_USER, newSuperUser());
             for (NodeSettings node : settings) {
@@ -223,6 +226,7 @@ final class InitCommand implements Callable<Integer> {
         members.forEach(
                 node -> table.row(node.id(), node.host(), dir.resolve(node.id()).toString()));
         String console = (open ? "http://" : "https://") + members.get(0).host() + ":" + NodeSettings.HTTP_PORT + "/";
+        String tokenFile = dir.resolve(ClusterFolder.METRICS_TOKEN).toString();
         Output output = session.output();
         if (output.isJson()) {
             output.json(new Fields()
@@ -232,6 +236,7 @@ final class InitCommand implements Callable<Integer> {
                     .with("namesrv", nameservers(members))
                     .with("externalNamesrv", String.join(";", outside))
                     .with("console", console)
+                    .with("metricsTokenFile", open ? null : tokenFile)
                     .with("profile", profile)
                     .with("current", current));
             return;
@@ -253,11 +258,19 @@ final class InitCommand implements Callable<Integer> {
         }
         output.line("The console is " + console + "; log in with "
                 + dir.resolve(open ? ClusterFolder.ADMIN_KEY : ClusterFolder.SUPER_USER) + ".");
+        if (!open) {
+            output.line("For metrics by topic and group, give Prometheus the bearer token in " + tokenFile + ".");
+        }
         output.line("Keep " + dir + " private and backed up"
                 + (open ? "." : ", and keep its " + ClusterFolder.AUTHORITY_KEY + " off the nodes."));
         if (open) {
             output.note("The cluster is open: anyone who reaches a node can read and write.");
         }
+        noteOverrides(members);
+    }
+
+    private void noteOverrides(List<Member> members) {
+        Output output = session.output();
         for (ProfileKey key : profileValues(members).keySet()) {
             key.variables().stream()
                     .filter(name -> !session.environment()

@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
 final class SecretsCommand implements Callable<Integer> {
     private final Session session;
 
-    @Option(names = "--auth", paramLabel = "SECRET", description = "the Secret for the admin key and the super user")
+    @Option(
+            names = "--auth",
+            paramLabel = "SECRET",
+            description = "the Secret for the admin key, the metrics token and the super user")
     private @Nullable String auth;
 
     @Option(names = "--certificate", paramLabel = "SECRET", description = "the Secret for the nodes' certificate")

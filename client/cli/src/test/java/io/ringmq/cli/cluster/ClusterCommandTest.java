@@ -86,6 +86,24 @@ class ClusterCommandTest {
     }
 
     @Test
+    void theOperatorOfASecuredClusterGetsTheMetricsToken() throws IOException {
+        assertRefused("cluster metrics-token", "add --key-file FILE");
+        String report = succeed(INIT);
+        String token = AdminKey.read(file("admin.key")).metricsToken();
+
+        assertEquals(token + "\n", read("metrics.token"));
+        assertTrue(report.contains("prod/metrics.token") && !report.contains(token), report);
+        assertFalse(Files.exists(file("n0/metrics.token")));
+        assertEquals(token + "\n", succeed("cluster metrics-token"));
+
+        assertFalse(succeed("cluster init --nodes localhost --dir other --open").contains("metrics.token"));
+        Path otherKey = home.resolve("other/admin.key");
+        assertFalse(Files.exists(otherKey.resolveSibling("metrics.token")));
+        assertEquals(
+                AdminKey.read(otherKey).metricsToken() + "\n", succeed("cluster metrics-token --key-file " + otherKey));
+    }
+
+    @Test
     void anEmptyFolderIsUsed() throws IOException {
         Files.createDirectory(file(""));
         succeed(INIT);

@@ -10,6 +10,7 @@ import io.ringmq.cli.main.TestRun;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.remoting.tls.PemFiles;
 import io.ringmq.remoting.tls.TlsFiles;
+import io.ringmq.server.admin.AdminKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,9 @@ class ClusterSecretsTest {
 
         @Override
         public void write(String name, Map<String, String> files) {
-            secrets.put(name, files);
+            Map<String, String> merged = new HashMap<>(secrets.getOrDefault(name, Map.of()));
+            merged.putAll(files);
+            secrets.put(name, merged);
         }
 
         @Override
@@ -76,6 +79,25 @@ class ClusterSecretsTest {
         assertEquals(Result.KEPT, new ClusterSecrets(store, PODS, CLAIMS, start).ensureAuth("auth"));
         assertEquals(key, file("auth", "admin.key"));
         assertTrue(file("auth", "super-user.yml").startsWith("accessKey: admin\n"));
+        assertEquals(AdminKey.of(key).metricsToken(), file("auth", "metrics.token"));
+    }
+
+    @Test
+    void aMissingOrOutdatedMetricsTokenIsWrittenAndNothingElse() throws IOException {
+        ClusterSecrets job = new ClusterSecrets(store, PODS, CLAIMS, start);
+        runningPod = "mq-0";
+        secrets.put("auth", Map.of("super-user.yml", "user"));
+        assertThrows(CliException.class, () -> job.ensureAuth("auth"));
+
+        for (String key : List.of("a".repeat(32) + "\n", "b".repeat(32))) {
+            store.write("auth", Map.of("admin.key", key));
+            String token = AdminKey.of(key).metricsToken();
+
+            assertEquals(Result.UPDATED, job.ensureAuth("auth"));
+            assertEquals(
+                    Map.of("admin.key", key, "super-user.yml", "user", "metrics.token", token), secrets.get("auth"));
+            assertEquals(Result.KEPT, job.ensureAuth("auth"));
+        }
     }
 
     @Test
