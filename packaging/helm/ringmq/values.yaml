@@ -129,6 +129,8 @@ haproxy:
 # Objects for the Prometheus operator, and a ConfigMap for Grafana's sidecar.
 monitoring:
   serviceMonitor: false
+  # A Secret with metrics.token, which shows topics and groups to the ServiceMonitor. The default is the Secret of auth, if it has one.
+  tokenSecret: ""
   rules: false
   dashboards: false
   labels: {}

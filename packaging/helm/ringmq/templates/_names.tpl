@@ -136,6 +136,23 @@ app.kubernetes.io/instance: {{ (index . 0).Release.Name | quote }}
 {{ lookup (index . 1) (index . 2) (index . 0).Release.Namespace (index . 3) | toJson }}
 {{- end }}
 
+{{/*
+The Secret whose metrics.token the ServiceMonitor sends, or nothing. The Prometheus operator drops a ServiceMonitor that names a
+missing key, and may not notice when the key appears. So a Secret that exists counts only if it has the token already.
+*/}}
+{{- define "ringmq.tokenSecret" -}}
+{{- $name := include "ringmq.authSecret" . }}
+{{- if .Values.monitoring.tokenSecret }}
+{{- .Values.monitoring.tokenSecret }}
+{{- else if .Values.auth.enabled }}
+{{- with include "ringmq.existing" (list . "v1" "Secret" $name) | fromJson }}
+{{- if dig "data" "metrics.token" "" . }}{{ $name }}{{ end }}
+{{- else }}
+{{- if not .Values.auth.existingSecret }}{{ $name }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The component to which the shared Services lead. */}}
 {{- define "ringmq.entry" -}}
 {{ and .Values.haproxy.enabled (not .Values.haproxy.standby) | ternary "haproxy" "node" }}

@@ -11,6 +11,9 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   {{- include "ringmq.monitoringMetadata" (list . "" dict) | nindent 2 }}
+  annotations:
+    # Argo CD cannot look up the Secret, so it applies this object after the job that writes the token.
+    argocd.argoproj.io/sync-wave: "1"
 spec:
   selector:
     matchLabels:
@@ -18,6 +21,10 @@ spec:
   endpoints:
     - port: http
       interval: 30s
+      {{- with include "ringmq.tokenSecret" . }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: metrics.token}
+      {{- end }}
       {{- if .Values.tls.enabled }}
       scheme: https
       tlsConfig:

@@ -58,6 +58,8 @@ rules:
   - {apiGroups: [""], resources: [pods], verbs: [get], resourceNames: {{ toJson $pods }}}
   {{- if $marks }}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, update], resourceNames: {{ toJson $claims }}}
+  # To add the metrics token to the Secret of an earlier release.
+  - {apiGroups: [""], resources: [secrets], verbs: [update], resourceNames: [{{ $name }}-auth]}
   {{- end }}
   {{- if $issues }}
   - {apiGroups: [""], resources: [secrets], verbs: [update], resourceNames: [{{ $name }}-tls]}

@@ -293,6 +293,36 @@ class HelmChartIT {
         assertTrue(reason.isEmpty() ? refusal.isEmpty() : refusal.contains(reason), refusal);
     }
 
+    /** The state is that of {@link #chartThatFinds}, or empty if the chart cannot look at a cluster. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "replicas=3 | '' | mq-ringmq-auth",
+                "replicas=3 | 3 | ''",
+                "replicas=3 | 3, token | mq-ringmq-auth",
+                "auth.enabled=false | '' | ''",
+                "auth.existingSecret=mine | '' | ''",
+                "auth.existingSecret=mq-ringmq-auth | 3 | ''",
+                "auth.existingSecret=mq-ringmq-auth | 3, token | mq-ringmq-auth",
+                "auth.existingSecret=mine,monitoring.tokenSecret=other | '' | other"
+            })
+    void theServiceMonitorNamesNoMissingToken(String values, String state, String secret) throws IOException {
+        String chart = state.isEmpty() ? CHART : chartThatFinds(values, state);
+        Map<String, JsonNode> objects = render(chart, values + ",monitoring.serviceMonitor=true", "--skip-tests");
+
+        assertEquals(
+                secret.isEmpty() ? "" : "{\"credentials\":{\"name\":\"" + secret + "\",\"key\":\"metrics.token\"}}",
+                text(objects, "ServiceMonitor/mq-ringmq", "/spec/endpoints/0/authorization"));
+    }
+
+    @Test
+    void theJobMayAddTheTokenToItsSecret() throws IOException {
+        String rules = text(render("tls.enabled=false"), "Role/mq-ringmq-secrets", "/rules");
+
+        assertTrue(rules.contains("[\"update\"],\"resourceNames\":[\"mq-ringmq-auth\"]"), rules);
+    }
+
     @Test
     void aRingIsDroppedOnlyAfterACheckThatItIsRetired() throws IOException {
         Map<String, JsonNode> objects =
@@ -318,7 +348,9 @@ class HelmChartIT {
         }
         objects.put("PersistentVolumeClaim/data-mq-ringmq-0", claim);
         if (!state.endsWith("no Secret")) {
-            objects.put("Secret/mq-ringmq-auth", new ObjectMapper().readTree("{\"kind\": \"Secret\"}"));
+            ObjectNode secret = new ObjectMapper().createObjectNode().put("kind", "Secret");
+            secret.putObject("data").put(state.endsWith("token") ? "metrics.token" : "admin.key", "eA==");
+            objects.put("Secret/mq-ringmq-auth", secret);
         }
         Path chart = dir.resolve("chart");
         assertEquals("", Prometheus.run("cp", "-rL", CHART, chart.toString()));
