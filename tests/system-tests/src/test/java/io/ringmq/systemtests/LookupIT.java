@@ -13,6 +13,7 @@ import io.ringmq.cluster.stock.StockClient;
 import io.ringmq.cluster.stock.StockVersion;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -87,6 +88,13 @@ class LookupIT {
                     TIMEOUT, "queryMsgTraceById -i " + sent.of("sent").get(0).get("msgId"), "Pub", "Sub");
             assertTrue(traces.contains("success"), traces);
             assertFalse(traces.contains("Exception"), traces);
+            String command =
+                    "message " + topic + " --id " + sent.of("sent").get(0).get("msgId");
+            await.until("the traces in the story", TIMEOUT, () -> {
+                String story = CommandShell.of(cluster.spec().namesrvAddress()).ok(command);
+                return Stream.of(topic + "StockProducer at", "began attempt 1", "consumed it in")
+                        .allMatch(story::contains);
+            });
             producer.end(TIMEOUT);
             consumer.end(TIMEOUT);
         }

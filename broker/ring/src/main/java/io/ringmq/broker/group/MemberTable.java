@@ -3,6 +3,7 @@ package io.ringmq.broker.group;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
+import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -317,15 +318,11 @@ public final class MemberTable {
                         .toList();
     }
 
-    /** Returns the client id of each connection, by its host and port. */
-    public synchronized Map<String, String> idsByAddress() {
-        Map<String, String> ids = new HashMap<>();
-        byConnection.forEach((endpoint, link) -> link.slots.stream()
-                .findAny()
-                .ifPresent(slot -> ids.put(
-                        endpoint.address().getHostString() + ":"
-                                + endpoint.address().getPort(),
-                        slot.member.clientId())));
+    /** Returns the client id of each connection, by its address. */
+    public synchronized Map<InetSocketAddress, String> idsByAddress() {
+        Map<InetSocketAddress, String> ids = new HashMap<>();
+        byConnection.forEach((endpoint, link) ->
+                link.slots.stream().findAny().ifPresent(slot -> ids.put(endpoint.address(), slot.member.clientId())));
         return ids;
     }
 

@@ -70,14 +70,14 @@ public final class ProducerActivity {
             }
         }
 
-        synchronized Sender toSender(Key key, Map<String, String> idsByAddress, long nowMs) {
+        synchronized Sender toSender(Key key, Map<InetSocketAddress, String> idsByAddress, long nowMs) {
             advance(nowMs);
             long spanMs = Math.max(1_000, nowMs - firstMs - Math.max(0, bucket - 1) * BUCKET_MS);
-            String address = key.address.getHostString() + ":" + key.address.getPort();
+            String address = addressOf(key.address);
             return new Sender(
                     key.user,
                     address,
-                    grpcClient == null ? idsByAddress.get(address) : grpcClient,
+                    grpcClient == null ? idsByAddress.get(key.address) : grpcClient,
                     group,
                     grpcClient == null ? "remoting" : "grpc",
                     (current + previous) * 1_000.0 / spanMs,
@@ -90,6 +90,11 @@ public final class ProducerActivity {
     ProducerActivity(Clock clock, LongSupplier maxBytes) {
         this.clock = clock;
         senders = new BoundedEntries<>(maxBytes);
+    }
+
+    /** Returns a connection's address as a stored message shows its born host. */
+    private static String addressOf(InetSocketAddress address) {
+        return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
     private static int length(@Nullable String name) {
@@ -131,7 +136,7 @@ public final class ProducerActivity {
      *
      * @param idsByAddress the client ids of the connections that have sent a heartbeat
      */
-    public Senders of(String topic, Map<String, String> idsByAddress) {
+    public Senders of(String topic, Map<InetSocketAddress, String> idsByAddress) {
         long nowMs = clock.millis();
         List<Sender> found = new ArrayList<>();
         senders.forEach((key, sends) -> {

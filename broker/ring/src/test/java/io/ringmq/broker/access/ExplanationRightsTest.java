@@ -1,0 +1,105 @@
+package io.ringmq.broker.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.ExplainException;
+import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.MessageFacts;
+import io.ringmq.server.explain.Rings;
+import io.ringmq.server.explain.Senders;
+import io.ringmq.server.explain.Story;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ExplanationRightsTest {
+    private final SecuredRing secured = new SecuredRing();
+    private final Credentials shop = secured.user("shop", "Allow Sub,Pub Topic:orders", "Allow Sub Group:billing");
+
+    @BeforeEach
+    void fill() {
+        secured.ring.createTopic("orders", 1);
+        secured.ring.createTopic("secret", 1);
+        secured.sendAs(shop, "orders");
+        secured.ring.propose(Records.commitOffsets(
+                List.of(new OffsetCommit("billing", "orders", 0, 0), new OffsetCommit("secret", "orders", 0, 0))));
+    }
+
+    @AfterEach
+    void close() {
+        secured.close();
+    }
+
+    private Rings as(Credentials user) {
+        return new InMemoryRings(request -> secured.call(user.sign(request)));
+    }
+
+    private Story story(Credentials user) {
+        long position = secured.ring.messages("orders").get(0).physicalOffset();
+        return new MessageExplainer(as(user)).stored(InMemoryRings.RING, "orders", position, "");
+    }
+
+    private static void assertForbidden(Runnable question) {
+        assertEquals(
+                ExplainException.Reason.FORBIDDEN,
+                assertThrows(ExplainException.class, question::run).reason());
+    }
+
+    @Test
+    void aStoryHasOnlyTheGroupsAndSendersThatTheUserMaySee() {
+        assertEquals(
+                List.of("billing"),
+                story(shop).groups().stream()
+                        .map(MessageFacts.GroupState::group)
+                        .toList());
+        assertEquals(1, story(shop).totalGroups());
+        assertEquals(2, story(shop).events().size());
+        assertEquals(2, story(SecuredRing.ROOT).totalGroups());
+        assertEquals(
+                "The sender is user shop.",
+                story(SecuredRing.ROOT).events().get(1).text().text());
+    }
+
+    @Test
+    void questionsAboutWhatAUserMayNotSeeAreRefused() {
+        assertForbidden(() -> GroupExplainer.explain(as(shop), "secret", false));
+        assertForbidden(() -> Senders.of(as(shop), "orders"));
+        assertForbidden(() -> History.of(as(shop), new History.Query("secret", "")));
+        assertForbidden(() -> History.of(as(shop), new History.Query("", "secret")));
+        secured.call(shop.sign(Command.request(RequestCode.INSPECT_OUTLOOK, Map.of())))
+                .response(ResponseCode.NO_PERMISSION);
+        assertEquals(
+                List.of(),
+                History.of(as(shop), new History.Query("", "billing")).points());
+    }
+
+    @Test
+    void aMissingRightIsTheVerdictUntilItIsGranted() {
+        secured.call(shop.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("orders", 0, "*"))))
+                .response(ResponseCode.NO_PERMISSION);
+        assertEquals(
+                "ringmq acl allow shop Sub Group:cg",
+                GroupExplainer.explain(as(SecuredRing.ROOT), "cg", false)
+                        .findings()
+                        .get(0)
+                        .command());
+        secured.grant("shop", "Allow Sub Group:cg");
+        assertEquals(
+                ExplainException.Reason.NOT_FOUND,
+                assertThrows(ExplainException.class, () -> GroupExplainer.explain(as(SecuredRing.ROOT), "cg", false))
+                        .reason());
+    }
+}

@@ -1,0 +1,90 @@
+package io.ringmq.broker.inspect;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
+import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
+import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
+import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
+import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
+import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
+import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
+import io.ringmq.remoting.message.MessageProperties;
+import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.Rings;
+import java.util.List;
+import java.util.Map;
+
+/** A ring with the topic t, and the requests of its consumers. */
+final class ExplainedRing implements AutoCloseable {
+    final TestRing ring = new TestRing();
+    final Rings rings = new InMemoryRings(ring::handle);
+    private int sent;
+
+    ExplainedRing(int queues) {
+        ring.createTopic("t", queues);
+    }
+
+    /** Sends a message whose id is {@code m} and its number. */
+    void send(int queue, String tag) {
+        String properties =
+                MessageProperties.encode(Map.of(PropertyNames.UNIQ_KEY, "m" + sent++, PropertyNames.TAGS, tag));
+        ring.handle(Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", queue, properties))
+                        .withBody(new byte[10]))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    void commit(String group, String topic, int queue, long offset) {
+        ring.propose(Records.commitOffsets(List.of(new OffsetCommit(group, topic, queue, offset))));
+    }
+
+    void heartbeat(FakeConnection from, String clientId, String group, String tag) {
+        List<Integer> hashes = tag.equals("*") ? List.of() : List.of(tag.hashCode());
+        ConsumerData consumer = new ConsumerData(
+                group,
+                ConsumeType.CONSUME_PASSIVELY,
+                MessageModel.CLUSTERING,
+                ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET,
+                List.of(new SubscriptionBody("t", tag, "TAG", List.of(), hashes, 1, false)),
+                false);
+        HeartbeatBody body = new HeartbeatBody(clientId, List.of(), List.of(consumer), 0, false);
+        ring.handle(Command.request(RequestCode.HEART_BEAT, Map.of()).withBody(body.encode()), from)
+                .response(ResponseCode.SUCCESS);
+    }
+
+    void pull(FakeConnection from, String group, int queue, long offset, String tag) {
+        PullMessageHeader header = new PullMessageHeader(
+                group, "t", queue, offset, 32, PullMessageHeader.SUBSCRIPTION, 0, 0, tag, 0, "TAG", null);
+        ring.handle(Command.request(RequestCode.PULL_MESSAGE, header), from).response();
+    }
+
+    void pop(FakeConnection from, String group, int messages, long invisibleMs) {
+        PopMessageHeader header = new PopMessageHeader(
+                group, "t", -1, messages, invisibleMs, 0, 0, PopMessageHeader.INIT_MIN, "TAG", "*", false, null);
+        ring.handle(Command.request(RequestCode.POP_MESSAGE, header), from).response(ResponseCode.SUCCESS);
+    }
+
+    /** Reports a failure of the newest message of a topic's first queue. A negative level makes it a dead letter. */
+    void sendBack(String group, String topic, int delayLevel) {
+        List<WireMessage> messages = ring.messages(topic);
+        long position = messages.get(messages.size() - 1).physicalOffset();
+        ring.handle(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        new ConsumerSendMessageBackHeader(position, group, delayLevel, null, "t", false, 16))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    @Override
+    public void close() {
+        ring.close();
+    }
+}

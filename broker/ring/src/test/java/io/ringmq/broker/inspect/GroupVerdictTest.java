@@ -1,0 +1,165 @@
+package io.ringmq.broker.inspect;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.explain.ExplainException;
+import io.ringmq.server.explain.Explanation;
+import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.Rings;
+import io.ringmq.server.explain.Rings.Ring;
+import io.ringmq.server.text.Text;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class GroupVerdictTest {
+    private final ExplainedRing test = new ExplainedRing(2);
+    private final FakeConnection first = new FakeConnection(50_002);
+    private final FakeConnection second = new FakeConnection(50_003);
+
+    @BeforeEach
+    void startAfterTheElection() {
+        test.ring.timer.advance(60_000);
+        test.commit("g", "t", 0, 0);
+    }
+
+    @AfterEach
+    void close() {
+        test.close();
+    }
+
+    private Explanation explain() {
+        return GroupExplainer.explain(test.rings, "g", false);
+    }
+
+    private Text verdict() {
+        return explain().findings().get(0).text();
+    }
+
+    private void joinAndRead(FakeConnection from, String clientId, String tag) {
+        test.heartbeat(from, clientId, "g", tag);
+        test.pull(from, "g", 0, 0, tag);
+        test.pull(from, "g", 1, 0, tag);
+    }
+
+    @Test
+    void aGroupThatKeepsUpIsHealthyAndEachQueueNamesItsClient() {
+        joinAndRead(first, "c1", "*");
+        test.heartbeat(second, "c2", "g", "*");
+        test.pull(second, "g", 1, 0, "*");
+        for (int i = 1; i <= 20; i++) {
+            test.send(0, "paid");
+            test.ring.timer.advance(5_000);
+            assertEquals("healthy", verdict().code());
+            test.commit("g", "t", 0, i);
+        }
+        assertEquals(
+                List.of("c1", "c2"),
+                explain().queues().stream().map(Explanation.QueueRow::client).toList());
+    }
+
+    @Test
+    void aGroupWithoutConsumersIsStuckOnlyIfMessagesWait() {
+        assertEquals("idle-group", verdict().code());
+        test.send(0, "paid");
+        assertEquals("no-consumer", verdict().code());
+        assertFalse(explain().healthy());
+    }
+
+    @Test
+    void anUnknownGroupIsNotFound() {
+        assertEquals(
+                ExplainException.Reason.NOT_FOUND,
+                assertThrows(ExplainException.class, () -> GroupExplainer.explain(test.rings, "typo", false))
+                        .reason());
+    }
+
+    @Test
+    void aMessageThatIsNotCommittedIsNamedWithItsClient() {
+        test.send(0, "paid");
+        joinAndRead(first, "c1", "*");
+        test.ring.timer.advance(25_000);
+        assertEquals("unfinished-message", verdict().code());
+        assertEquals(
+                Map.of("client", "c1", "message", "m0", "place", "t ring-0:0", "age", "25s"),
+                verdict().args());
+    }
+
+    @Test
+    void anOldBacklogDoesNotAccuseAConsumerThatHasJustStarted() {
+        test.send(0, "paid");
+        test.ring.timer.advance(100_000);
+        joinAndRead(first, "c1", "*");
+        assertTrue(explain().healthy(), () -> verdict().text());
+    }
+
+    @Test
+    void differentFiltersAreNamed() {
+        joinAndRead(first, "c1", "paid");
+        joinAndRead(second, "c2", "shipped");
+        assertEquals("different-filters", verdict().code());
+    }
+
+    @Test
+    void twoConnectionsWithOneIdAreNamedOnlyIfBothGoOnReading() {
+        joinAndRead(first, "c1", "*");
+        test.ring.timer.advance(5_000);
+        joinAndRead(second, "c1", "*");
+        test.ring.timer.advance(5_000);
+        assertEquals("healthy", verdict().code());
+        test.pull(first, "g", 0, 0, "*");
+        assertEquals("same-client-id", verdict().code());
+    }
+
+    @Test
+    void aFilterThatMatchesNothingIsShownWithTheTags() {
+        IntStream.range(0, 10).forEach(i -> test.send(0, "Paid"));
+        joinAndRead(first, "c1", "paid");
+        assertEquals("filter-matches-nothing", verdict().code());
+        assertEquals("Paid", verdict().args().get("tags"));
+    }
+
+    @Test
+    void aSecondFailureOfAMessageIsALoop() {
+        test.send(0, "paid");
+        joinAndRead(first, "c1", "*");
+        test.commit("g", "t", 0, 1);
+        test.sendBack("g", "t", 1);
+        assertEquals("healthy", verdict().code());
+        test.ring.timer.advance(1_000);
+        test.sendBack("g", "%RETRY%g", 3);
+        test.commit("g", "%RETRY%g", 0, 1);
+        assertEquals("ringmq message t --id m0", explain().findings().get(0).command());
+    }
+
+    @Test
+    void aRingThatDoesNotRespondIsTheVerdict() {
+        Rings withDeadRing = new Rings() {
+            @Override
+            public List<Ring> all() {
+                return List.of(test.rings.all().get(0), new Ring("ring-1", null, List.of("dead:1")));
+            }
+
+            @Override
+            public CompletableFuture<Command> invoke(String address, Command request) {
+                return address.equals("dead:1")
+                        ? CompletableFuture.failedFuture(new IOException("refused"))
+                        : test.rings.invoke(address, request);
+            }
+        };
+        Explanation explanation = GroupExplainer.explain(withDeadRing, "g", false);
+        assertEquals("ring-unavailable", explanation.findings().get(0).text().code());
+        assertNull(explanation.lag());
+    }
+}

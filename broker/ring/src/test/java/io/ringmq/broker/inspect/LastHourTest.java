@@ -1,0 +1,161 @@
+package io.ringmq.broker.inspect;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.offset.DelayedRetryIndex;
+import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.SharedState;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.Outlook;
+import io.ringmq.server.explain.Outlook.Expiring;
+import io.ringmq.server.explain.Senders;
+import io.ringmq.server.explain.Senders.Sender;
+import io.ringmq.server.inspect.RecordJson;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LastHourTest {
+    private final ExplainedRing test = new ExplainedRing(1);
+
+    @BeforeEach
+    void startAtAMinute() {
+        test.ring.timer.advance(2 * History.PERIOD_MS - test.ring.timer.millis() % History.PERIOD_MS);
+    }
+
+    @AfterEach
+    void close() {
+        test.close();
+    }
+
+    private void send(int messages) {
+        IntStream.range(0, messages).forEach(i -> test.send(0, "paid"));
+    }
+
+    private void passMinutes(int minutes) {
+        for (long passedMs = 0; passedMs < minutes * History.PERIOD_MS; passedMs += HourHistory.TICK_MS) {
+            test.ring.timer.advance(HourHistory.TICK_MS);
+        }
+    }
+
+    private static List<String> last(int points, History history) {
+        List<String> all = history.points().stream()
+                .map(point -> point.perSecond() + " " + point.lag())
+                .toList();
+        return all.subList(Math.max(0, all.size() - points), all.size());
+    }
+
+    private History ofTopic() {
+        return History.of(test.rings, new History.Query("t", ""));
+    }
+
+    @Test
+    void ratesAndLagAreRecordedForEachMinute() {
+        test.commit("g", "t", 0, 0);
+        send(120);
+        passMinutes(1);
+        send(30);
+        test.commit("g", "t", 0, 60);
+        passMinutes(2);
+        assertEquals(List.of("2.0 120", "0.5 90", "0.0 90"), last(3, ofTopic()));
+        assertEquals(
+                List.of("0.0 120", "1.0 90", "0.0 90"), last(3, History.of(test.rings, new History.Query("", "g"))));
+    }
+
+    @Test
+    void onlyAnHourIsKept() {
+        send(60);
+        passMinutes(History.POINTS);
+        assertEquals("1.0 0", last(History.POINTS, ofTopic()).get(0));
+        passMinutes(1);
+        assertEquals(Collections.nCopies(History.POINTS, "0.0 0"), last(2 * History.POINTS, ofTopic()));
+    }
+
+    @Test
+    void aRecreatedTopicHasNeitherTheHistoryNorTheSendersOfItsNamesake() {
+        send(60);
+        passMinutes(1);
+        test.ring.propose(Records.deleteTopic("t"));
+        test.ring.createTopic("t", 1);
+        assertEquals(List.of("0.0 0"), last(1, ofTopic()));
+        assertEquals(List.of(), Senders.of(test.rings, "t").senders());
+    }
+
+    @Test
+    void aTopicThatFindsNoSpaceHasNoHistoryInsteadOfZeros() {
+        SharedState view = test.ring.parts().shared();
+        HourHistory history = new HourHistory(
+                view,
+                () -> new MessageCounts(
+                        view,
+                        new DelayedRetryIndex(
+                                view, new StoredMessages(test.ring.group().log(), view), 1 << 20)),
+                used -> () -> 0);
+        history.sample(0, 0, true);
+        send(60);
+        history.sample(History.PERIOD_MS, History.PERIOD_MS, true);
+        assertEquals(List.of(), history.ofTopic("t").points());
+    }
+
+    @Test
+    void aSenderHasItsRateAndIsForgottenAfterAnHour() {
+        for (int second = 0; second < 90; second++) {
+            send(2);
+            test.ring.timer.advance(1_000);
+        }
+        Sender sender = Senders.of(test.rings, "t").senders().get(0);
+        assertEquals(180, sender.messages());
+        assertEquals(2, sender.perSecond(), 0.1);
+        assertEquals(1_000, sender.idleMs());
+        assertTrue(sender.address().endsWith(":50001"), sender.address());
+        passMinutes(60);
+        assertEquals(List.of(), Senders.of(test.rings, "t").senders());
+    }
+
+    private Outlook outlook() {
+        return RecordJson.decode(
+                test.ring
+                        .handle(Command.request(RequestCode.INSPECT_OUTLOOK, Map.of()))
+                        .response(ResponseCode.SUCCESS)
+                        .body(),
+                Outlook.class);
+    }
+
+    @Test
+    void aBacklogIsReportedInTheLastDayOfItsRetention() {
+        test.commit("g", "t", 0, 0);
+        send(3);
+        test.ring.timer.advance(TimeUnit.HOURS.toMillis(1));
+        assertEquals(List.of("g"), outlook().behind());
+        assertEquals(List.of(), outlook().expiring());
+        test.ring.timer.advance(TimeUnit.HOURS.toMillis(70));
+        assertEquals(
+                List.of(new Expiring("g", "t", 3, TimeUnit.HOURS.toMillis(1))),
+                outlook().expiring());
+    }
+
+    @Test
+    void onlySteadyGrowthIsProjected() {
+        Growth steady = new Growth();
+        Growth once = new Growth();
+        for (int minute = 0; minute <= 10; minute++) {
+            assertNull(steady.msToGrowBy(1_000));
+            steady.add(minute * 60_000L, minute * 100L);
+            once.add(minute * 60_000L, minute < 2 ? 0 : 1_000);
+        }
+        assertEquals(600_000, steady.msToGrowBy(1_000));
+        assertNull(once.msToGrowBy(1_000));
+    }
+}

@@ -1,0 +1,235 @@
+package io.ringmq.admin.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.admin.cluster.ReplicaReport;
+import io.ringmq.admin.cluster.RingStatus;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.admin.ReplicaRelease;
+import io.ringmq.server.admin.ReplicaStatusBody;
+import io.ringmq.server.admin.ReplicaStatusBody.BackupView;
+import io.ringmq.server.admin.ReplicaStatusBody.LogView;
+import io.ringmq.server.admin.ReplicaStatusBody.NodeView;
+import io.ringmq.server.admin.ReplicaStatusBody.PeerView;
+import io.ringmq.server.admin.ReplicaStatusBody.RaftView;
+import io.ringmq.server.explain.ExplainException;
+import io.ringmq.server.explain.Outlook;
+import io.ringmq.server.explain.Outlook.Expiring;
+import io.ringmq.server.explain.Outlook.Usage;
+import io.ringmq.server.explain.Rings;
+import io.ringmq.server.explain.Rings.Ring;
+import io.ringmq.server.inspect.QueryResults;
+import io.ringmq.server.inspect.RecordJson;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DoctorTest {
+    private static final Instant NOW = Instant.parse("2027-01-04T12:00:00Z");
+    private static final List<String> VOTERS = List.of("h:0", "h:1", "h:2");
+
+    private final List<Node> nodes = List.of(new Node(0), new Node(1), new Node(2));
+
+    /** A healthy node, of which the first leads. */
+    private static final class Node {
+        final int number;
+        String zone;
+        String version = "0.4.0";
+        int maxLevel = 4;
+        Instant certificateEnd = NOW.plus(Duration.ofDays(300));
+
+        @Nullable
+        BackupView backup = new BackupView("d", true, 1_000, 0, 0, null);
+
+        long clockOffsetMs;
+        boolean oneAddress = true;
+        Usage disk = new Usage("disk", 10, 100, null);
+        List<Usage> budgets = List.of(new Usage("topics", 10, 100, null));
+        List<Expiring> expiring = List.of();
+        int responseCode = ResponseCode.SUCCESS;
+
+        Node(int number) {
+            this.number = number;
+            zone = "zone-" + number;
+        }
+
+        ReplicaReport report() {
+            List<PeerView> peers = VOTERS.stream()
+                    .skip(1)
+                    .map(peer -> new PeerView(peer, true, 9, 0, 0, 10, -1))
+                    .toList();
+            return new ReplicaReport(
+                    "c:" + number,
+                    new ReplicaStatusBody(
+                            "r",
+                            "n" + number,
+                            new RaftView(
+                                    "h:" + number,
+                                    number == 0 ? "leader" : "follower",
+                                    1,
+                                    "h:0",
+                                    VOTERS,
+                                    number == 0 ? peers : List.of(),
+                                    List.of()),
+                            new LogView(9, 9, 9, 9, 0, 9),
+                            null,
+                            new NodeView(1, false, 0, null, null, null, certificateEnd.toString(), zone),
+                            null,
+                            null,
+                            new ReplicaRelease(version, 1, maxLevel, 4, List.of(), List.of()),
+                            backup),
+                    null);
+        }
+
+        Command respond(Command request) {
+            if (responseCode != ResponseCode.SUCCESS) {
+                return request.reply(responseCode, "refused");
+            }
+            return RecordJson.reply(
+                    request,
+                    request.code() == RequestCode.INSPECT_SETTINGS
+                            ? new QueryResults.Configuration("n" + number, List.of())
+                            : new Outlook(
+                                    "n" + number,
+                                    NOW.toEpochMilli() + clockOffsetMs,
+                                    number == 0,
+                                    oneAddress,
+                                    true,
+                                    disk,
+                                    budgets,
+                                    expiring,
+                                    List.of(),
+                                    true));
+        }
+    }
+
+    private Doctor doctor(boolean hasKey) {
+        Rings rings = new Rings() {
+            @Override
+            public List<Ring> all() {
+                return List.of(new Ring("r", "c:0", List.of("c:0", "c:1", "c:2")));
+            }
+
+            @Override
+            public CompletableFuture<Command> invoke(String address, Command request) {
+                return CompletableFuture.completedFuture(
+                        nodes.get(Integer.parseInt(address.substring(2))).respond(request));
+            }
+        };
+        RingStatus status = new RingStatus("r", nodes.stream().map(Node::report).toList());
+        return new Doctor(rings, hasKey ? List.of(status) : null, Clock.fixed(NOW, ZoneOffset.UTC));
+    }
+
+    private void assertFinds(String... codes) {
+        Checkup checkup = doctor(true).checkup();
+        assertEquals(
+                List.of(codes),
+                checkup.findings().stream()
+                        .map(finding -> finding.text().code())
+                        .toList());
+        assertEquals(codes.length == 0, checkup.healthy());
+    }
+
+    @Test
+    void aSoundClusterHasNoFinding() {
+        assertFinds();
+    }
+
+    @Test
+    void aMissingOldOrFailingBackupIsFoundOnce() {
+        nodes.get(0).backup = new BackupView("d", true, Duration.ofHours(2).toMillis(), 0, 0, null);
+        assertFinds();
+        nodes.get(0).backup = new BackupView("d", true, Duration.ofHours(2).toMillis(), 1, 0, null);
+        assertFinds("backup-old");
+        nodes.get(0).backup = new BackupView("d", true, 0, 1, 0, "no such bucket");
+        assertFinds("backup-failing");
+        nodes.forEach(node -> node.backup = null);
+        assertFinds("no-backup");
+    }
+
+    @Test
+    void aCertificateIsFoundAMonthBeforeItsEnd() {
+        nodes.get(1).certificateEnd = NOW.plus(Duration.ofDays(29));
+        assertFinds("certificate-ends");
+    }
+
+    @Test
+    void twoOfThreeVotersInOneZoneAreFound() {
+        nodes.get(1).zone = nodes.get(2).zone;
+        assertFinds("majority-in-one-zone");
+    }
+
+    @Test
+    void anUpgradeIsUnfinishedUntilItIsFinalized() {
+        nodes.get(1).version = "0.5.0";
+        assertFinds("mixed-releases");
+        nodes.forEach(node -> {
+            node.version = "0.5.0";
+            node.maxLevel = 5;
+        });
+        assertFinds("not-finalized");
+    }
+
+    @Test
+    void disksAndBudgetsAreFoundBeforeTheyAreFull() {
+        nodes.get(2).disk = new Usage("disk", 50, 100, Duration.ofHours(5).toMillis());
+        nodes.get(0).budgets = List.of(new Usage("topics", 95, 100, null));
+        assertFinds("disk-fills", "budget-nearly-full");
+    }
+
+    @Test
+    void anExpiringBacklogPrecedesWarnings() {
+        nodes.get(0).expiring = List.of(new Expiring("g", "t", 5, 1_000));
+        nodes.get(1).clockOffsetMs = 3_000;
+        nodes.forEach(node -> node.oneAddress = false);
+        assertFinds("backlog-expires", "clocks-apart", "no-one-address");
+    }
+
+    @Test
+    void whatCouldNotBeCheckedIsNotHealthyUnlessItIsIgnored() {
+        assertFalse(doctor(false).checkup().healthy());
+        assertTrue(doctor(false).checkup().ignoring(Set.of("not-checked")).healthy());
+        nodes.get(1).responseCode = ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+        assertFinds("not-checked");
+    }
+
+    @Test
+    void aUserWithoutTheRightLearnsNothing() {
+        nodes.forEach(node -> node.responseCode = ResponseCode.NO_PERMISSION);
+        assertEquals(
+                ExplainException.Reason.FORBIDDEN,
+                assertThrows(ExplainException.class, () -> doctor(true)).reason());
+    }
+
+    @Test
+    void theBundleHasTheFindingsAndTheirEvidence() throws IOException {
+        nodes.forEach(node -> node.backup = null);
+        Map<String, String> files = new TreeMap<>();
+        try (ZipInputStream zip =
+                new ZipInputStream(new ByteArrayInputStream(doctor(true).bundle()))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                files.put(entry.getName(), new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertTrue(files.getOrDefault("findings.json", "").contains("no-backup"), files::toString);
+        assertTrue(files.getOrDefault("replicas.json", "").contains("zone-2"), files::toString);
+    }
+}
