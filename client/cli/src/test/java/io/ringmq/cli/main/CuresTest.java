@@ -50,7 +50,7 @@ class CuresTest {
         if (command != null) {
             String[] words = command.substring("ringmq ".length()).split(" ", -1);
             if (words[0].equals("admin")) {
-                assertTrue(manual().contains("ringmq admin " + words[1]), command);
+                assertTrue(manual().contains("- **`" + words[1]), command);
             } else if (!words[0].equals("backup")) {
                 assertEquals(
                         words[0],
