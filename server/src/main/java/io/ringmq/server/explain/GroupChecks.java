@@ -76,7 +76,7 @@ final class GroupChecks {
                     rings.stream().filter(topic -> topic.queues() != null).toList();
             if (existing.isEmpty() && !TopicNames.isRetry(name)) {
                 found.add(Cause.MISSING_TOPIC.with("topic", name));
-            } else if (!existing.isEmpty() && existing.stream().noneMatch(TopicFacts::readable)
+            } else if ((!existing.isEmpty() && existing.stream().noneMatch(TopicFacts::readable))
                     || existing.stream().anyMatch(topic -> !topic.readable() && topic.lag() > 0)) {
                 found.add(Cause.TOPIC_UNREADABLE.with("topic", name));
             }
