@@ -167,7 +167,7 @@ final class GroupInspector {
 
     /** Tags may be written in any order. */
     private static boolean selectTheSame(Subscription one, Subscription other) {
-        return FilterCompiler.isByTag(one.expressionType()) && FilterCompiler.isByTag(other.expressionType())
+        return (FilterCompiler.isByTag(one.expressionType()) && FilterCompiler.isByTag(other.expressionType()))
                 ? tags(one).equals(tags(other))
                 : one.expressionType().equals(other.expressionType())
                         && one.expression().strip().equals(other.expression().strip());

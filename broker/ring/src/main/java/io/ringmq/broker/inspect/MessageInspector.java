@@ -163,7 +163,7 @@ final class MessageInspector {
                     : popped.holder();
             return new GroupState(group, State.IN_FLIGHT, Basis.KNOWN, failures + popped.deliveries(), client, null);
         }
-        if (view.isNewGroup(group, topic) && activity.pullerOf(group, topic, queueId, offset) == null
+        if ((view.isNewGroup(group, topic) && activity.pullerOf(group, topic, queueId, offset) == null)
                 || sources.membership().consumers().isBroadcasting(group)) {
             return new GroupState(group, State.UNKNOWN, Basis.KNOWN, failures, null, null);
         }

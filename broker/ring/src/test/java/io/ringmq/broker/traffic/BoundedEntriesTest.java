@@ -20,7 +20,7 @@ class BoundedEntriesTest {
         Value busy = entries.add(-1, new Value(0));
         assertFalse(entries.hasDroppedSince(-1));
         for (int key = 0; key < 100_000; key++) {
-            busy.lastMs = key + 1;
+            busy.lastMs = key + 1L;
             entries.add(key, new Value(key));
             assertTrue(entries.bytes() <= 10_000);
         }

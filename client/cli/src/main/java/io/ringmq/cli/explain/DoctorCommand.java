@@ -7,6 +7,7 @@ import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.server.explain.Cause;
 import io.ringmq.server.explain.Finding;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +60,6 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private final ClusterOption cluster = new ClusterOption();
 
-    private record Result(Checkup checkup, byte @Nullable [] zip) {}
-
     public DoctorCommand(Session session) {
         this.session = session;
     }
@@ -68,18 +67,22 @@ public final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         validate();
-        Result result = cluster.run(session, keyFile, "cluster", rings -> {
+        ByteArrayOutputStream zip = new ByteArrayOutputStream();
+        Checkup checkup = cluster.run(session, keyFile, "cluster", rings -> {
             Doctor doctor = new Doctor(rings, rings.statuses(), session.clock());
-            return new Result(doctor.checkup().ignoring(Set.copyOf(ignored)), bundle == null ? null : doctor.bundle());
+            if (bundle != null) {
+                zip.writeBytes(doctor.bundle());
+            }
+            return doctor.checkup().ignoring(Set.copyOf(ignored));
         });
-        print(result.checkup);
-        if (bundle != null && result.zip != null) {
-            Files.write(bundle, result.zip, StandardOpenOption.CREATE_NEW);
+        print(checkup);
+        if (bundle != null) {
+            Files.write(bundle, zip.toByteArray(), StandardOpenOption.CREATE_NEW);
             session.output()
                     .note("Wrote " + bundle
                             + ". It names your nodes, users, topics and groups, and has no secrets or message bodies.");
         }
-        return result.checkup.healthy() ? 0 : CliException.NOT_YET;
+        return checkup.healthy() ? 0 : CliException.NOT_YET;
     }
 
     private void validate() {

@@ -159,7 +159,7 @@ public final class Explanations {
         noteUnreachable(senders.unreachable());
     }
 
-    /** @param rate the name of the rate's column */
+    /** Prints the last hour, with the given name for the column of the rate. */
     public void print(History history, String rate) {
         if (output.isJson()) {
             output.json(asJson(history));
