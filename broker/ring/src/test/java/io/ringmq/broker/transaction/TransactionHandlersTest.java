@@ -438,10 +438,12 @@ class TransactionHandlersTest {
         ring.stepDown();
         Command oneway =
                 Command.request(RequestCode.END_TRANSACTION, half.end(COMMIT)).oneway();
+        // Only periodic tasks remain after this.
+        ring.timer.advance(3_600_000);
         int before = ring.timer.pending();
         ring.handle(oneway).response(ResponseCode.SUCCESS);
         assertTrue(ring.timer.pending() > before, "it waits");
         ring.timer.advance(3_600_000);
-        assertEquals(0, ring.timer.pending(), "and is dropped");
+        assertEquals(before, ring.timer.pending(), "and is dropped");
     }
 }
