@@ -16,6 +16,7 @@ import {
   Pause,
   Play,
   SlidersHorizontal,
+  Stethoscope,
   Sun,
   Table2,
   Timer,
@@ -31,6 +32,7 @@ import { useLateFailures } from "./components/late-failures";
 import { Badge, Heading, Loaded, Notice, Problem } from "./components/layout";
 import { type Phrase, t } from "./i18n/text";
 import { DeadLettersOfGroup, DeadLettersPage } from "./pages/dead-letters";
+import { DoctorPage } from "./pages/doctor";
 import { GroupPage, GroupsPage } from "./pages/groups";
 import { Brand, Login } from "./pages/login";
 import { MessagePage } from "./pages/message";
@@ -58,6 +60,7 @@ interface Section {
 const SECTIONS: Section[] = [
   { path: "", title: "Overview", Icon: Gauge, Index: OverviewPage },
   { path: "rings", title: "Rings", Icon: Orbit, Index: RingsPage, Details: RingsPage },
+  { path: "doctor", title: "Doctor", Icon: Stethoscope, Index: DoctorPage },
   { path: "topics", title: "Topics", Icon: Layers, Index: TopicsPage, Details: TopicPage },
   { path: "tables", title: "Tables", Icon: Table2, Index: TablesPage, Details: TablePage },
   { path: "groups", title: "Groups", Icon: Users, Index: GroupsPage, Details: GroupPage },

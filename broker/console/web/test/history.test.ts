@@ -18,3 +18,8 @@ test("a line breaks where the node was down", () => {
   const lags = withGaps(samples(0, 10, 100)).map((sample) => sample.lag);
   assert.deepEqual(lags, [1, 1, null, 1]);
 });
+
+test("points a minute apart form a line with the live samples, which breaks at a missing minute", () => {
+  const lags = withGaps(samples(0, 60, 180, 250, 251, 300), 180_000).map((sample) => sample.lag);
+  assert.deepEqual(lags, [1, 1, null, 1, 1, 1, null, 1]);
+});

@@ -37,3 +37,11 @@ test("arguments stay as they are, and a new code stays English", () => {
   );
   assert.equal(say({ code: "later", args: {}, text: "News." }), "News.");
 });
+
+test("a finding is translated with its durations", () => {
+  setLanguage("zh-CN");
+  assert.equal(
+    say({ code: "backup-old", args: { ring: "5m", age: "1h30m" }, text: "" }),
+    "复制环 5m 的备份已落后：最近的恢复点在 1 小时 30 分钟之前。",
+  );
+});

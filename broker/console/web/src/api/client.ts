@@ -6,6 +6,9 @@ import type { ApiResponse, Failure, Text } from "./types";
 const READ_TIMEOUT_MS = 8_000;
 const ACTION_TIMEOUT_MS = 60_000;
 
+/** An explanation asks in several rounds, and each may wait for a node or a client. */
+export const EXPLANATION_TIMEOUT_MS = 60_000;
+
 /** The server sends this status before the API sees the request, so the response has no message. */
 const TOO_LARGE = 413;
 
@@ -22,6 +25,9 @@ export class ApiError extends Error {
     super(reason?.text ?? "no response");
   }
 }
+
+export const hasStatus = (error: unknown, ...statuses: number[]) =>
+  error instanceof ApiError && statuses.includes(error.status ?? 0);
 
 export const endsSession = (error: unknown) => error instanceof ApiError && error.reason?.code === "login-required";
 
@@ -64,8 +70,8 @@ async function exchange<T>(
   }
 }
 
-export const get = <T>(target: string, signal: AbortSignal) =>
-  exchange<ApiResponse<T>>(target, { signal }, READ_TIMEOUT_MS, (response) => response.json());
+export const get = <T>(target: string, signal: AbortSignal, timeoutMs = READ_TIMEOUT_MS) =>
+  exchange<ApiResponse<T>>(target, { signal }, timeoutMs, (response) => response.json());
 
 export function send<T>(method: "POST" | "DELETE", path: string, body?: object, signal?: AbortSignal) {
   const init = { method, signal, headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };

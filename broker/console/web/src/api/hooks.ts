@@ -2,10 +2,10 @@ import { createContext } from "preact";
 import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../i18n/text";
 import type { Query } from "../route";
-import { ApiError, endsSession, explain, get, url } from "./client";
+import { ApiError, EXPLANATION_TIMEOUT_MS, endsSession, explain, get, url } from "./client";
 import type { ApiResponse, Session } from "./types";
 
-export const EVERY_MS = { rings: 500, statistics: 1_000, lists: 3_000 } as const;
+export const EVERY_MS = { rings: 500, statistics: 1_000, lists: 3_000, surveys: 5_000, verdicts: 15_000 } as const;
 
 export const SessionContext = createContext<Session | null>(null);
 
@@ -78,13 +78,16 @@ export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
   return { response: state.response, error: state.error, loading: state.of !== load };
 }
 
-export function useApi<T>(path: string, query: Query = {}, everyMs?: number): Resource<T> {
+export function useApi<T>(path: string, query: Query = {}, everyMs?: number, timeoutMs?: number): Resource<T> {
   const target = url(path, query);
   return useResource(
-    useCallback((signal) => get<T>(target, signal), [target]),
+    useCallback((signal) => get<T>(target, signal, timeoutMs), [target, timeoutMs]),
     everyMs,
   );
 }
+
+export const useExplanation = <T>(path: string, query?: Query, everyMs?: number) =>
+  useApi<T>(path, query, everyMs, EXPLANATION_TIMEOUT_MS);
 
 export const EnclosingDialogContext = createContext<{ title: string; isOpen: () => boolean } | null>(null);
 

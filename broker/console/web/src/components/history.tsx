@@ -1,4 +1,6 @@
 import { useRef } from "preact/hooks";
+import type { LastHour } from "../api/explain-types";
+import { useApi } from "../api/hooks";
 import type { Sample } from "../api/types";
 import { count, rate } from "../format";
 import { extended, withGaps } from "../history";
@@ -10,9 +12,17 @@ type Rate = "inPerSecond" | "outPerSecond";
 
 const LABELS: Record<Rate, Phrase> = { inPerSecond: "Messages in", outPerSecond: "Messages out" };
 
+interface Props {
+  history: Sample[];
+  /** The time of the last sample that stands for a minute. */
+  minutesUntil?: number;
+  rates: Rate[];
+  note?: Phrase;
+}
+
 /** The charts of rates and lag. */
-export function History({ history, rates, note }: { history: Sample[]; rates: Rate[]; note?: Phrase }) {
-  const samples = withGaps(history);
+export function History({ history, minutesUntil, rates, note }: Props) {
+  const samples = withGaps(history, minutesUntil);
   const times = samples.map((sample) => sample.at);
   const line = (label: Phrase, field: keyof Sample) => ({
     label: t(label),
@@ -31,10 +41,37 @@ export function History({ history, rates, note }: { history: Sample[]; rates: Ra
   );
 }
 
-/** The charts of a topic or group, drawn from the responses that its page receives. Give it the name as its key. */
-export function LiveHistory({ at, row, rate }: { at: number; row: Partial<Sample>; rate: Rate }) {
-  const history = useRef<Sample[]>([]);
-  const { inPerSecond = null, outPerSecond = null, lag = null } = row;
-  history.current = extended(history.current, [{ at, inPerSecond, outPerSecond, lag }], at);
-  return <History history={history.current} rates={[rate]} note="Since you opened this page" />;
+const RATES = { topic: "inPerSecond", group: "outPerSecond" } as const;
+
+/**
+ * The charts of a topic or group: its last hour from the rings, and then the responses that its page receives. Give it
+ * the name as its key.
+ */
+export function LiveHistory({
+  kind,
+  at,
+  row,
+}: {
+  kind: keyof typeof RATES;
+  at: number;
+  row: Partial<Sample> & { name: string };
+}) {
+  const live = useRef<Sample[]>([]);
+  const { name, inPerSecond = null, outPerSecond = null, lag = null } = row;
+  live.current = extended(live.current, [{ at, inPerSecond, outPerSecond, lag }], at);
+  const points = useApi<LastHour>(`${kind}/history`, { name }).response?.data.points ?? [];
+  const minutes = points.map(({ at, perSecond, lag }) => ({
+    at,
+    inPerSecond: perSecond,
+    outPerSecond: perSecond,
+    lag,
+  }));
+  return (
+    <History
+      history={extended(minutes, live.current, at)}
+      minutesUntil={minutes.at(-1)?.at}
+      rates={[RATES[kind]]}
+      note={minutes.length > 0 ? "The last hour" : "Since you opened this page"}
+    />
+  );
 }

@@ -1,6 +1,6 @@
 import type { Text } from "../api/types";
 import { zh } from "./zh";
-import { zhByCode, zhDetails, zhKinds } from "./zh-api";
+import { zhByCode, zhDetails, zhDuration, zhExplanations, zhKinds } from "./zh-api";
 
 export type Language = "en" | "zh-CN";
 
@@ -25,14 +25,18 @@ export function t(phrase: Phrase, values: Values = {}): string {
   return fill(current === "en" ? phrase : zh[phrase], values);
 }
 
+/** The arguments whose values are durations. */
+const DURATIONS = ["age", "remaining", "difference"];
+
 /**
  * Translates a message of the API into the user's language. A message with a code from a later release stays English.
  */
 export function say({ code, args, text }: Text): string {
-  const pattern = current === "en" ? undefined : zhByCode[code];
+  const pattern = current === "en" ? undefined : (zhByCode[code] ?? zhExplanations[code]);
   const kind = zhKinds[args.kind ?? ""] ?? args.kind ?? null;
   const detail = zhDetails.get(args.detail ?? "") ?? args.detail ?? null;
-  return pattern ? fill(pattern, { ...args, kind, detail }) : text;
+  const durations = DURATIONS.map((name) => [name, zhDuration(args[name] ?? "")]);
+  return pattern ? fill(pattern, { ...args, ...Object.fromEntries(durations), kind, detail }) : text;
 }
 
 /** The phrase for a value of the API, such as a role; the value itself if there is none. */

@@ -1,5 +1,6 @@
-import { useState } from "preact/hooks";
-import { EVERY_MS, useApi, useSession } from "../api/hooks";
+import { useMemo, useState } from "preact/hooks";
+import type { Explanation } from "../api/explain-types";
+import { EVERY_MS, useApi, useExplanation, useSession } from "../api/hooks";
 import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Reset, Subscription, Threads } from "../api/types";
 import { Input, Select } from "../components/controls";
 import { Buttons, Confirm, useDialog } from "../components/dialog";
@@ -11,6 +12,7 @@ import { count, duration, protocol, rate } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
 import { CreateGroup, GroupActions, GroupSettings } from "./group-actions";
+import { Verdict } from "./verdict";
 
 const deadLetterLink = ({ name, deadLetters }: GroupRow) =>
   deadLetters ? <a href={href(["dead-letters", name])}>{count(deadLetters)}</a> : count(deadLetters);
@@ -50,6 +52,7 @@ export function GroupsPage() {
 
 export function GroupPage({ name }: { name: string }) {
   const details = useApi<GroupDetails>("group", { name, ...paging("queues") }, EVERY_MS.statistics);
+  const explanation = useExplanation<Explanation>("group/explain", { name }, EVERY_MS.verdicts);
   const { mayChange } = useSession();
   const open = useDialog();
   const topics = [...new Set(details.response?.data.queues.items.map((queue) => queue.topic))];
@@ -68,6 +71,7 @@ export function GroupPage({ name }: { name: string }) {
         )}
         <GroupActions name={name} group={details.response?.data.group} />
       </Heading>
+      <Verdict from={explanation} />
       <Loaded from={details}>
         {({ group, queues }, at) => (
           <>
@@ -86,8 +90,8 @@ export function GroupPage({ name }: { name: string }) {
                 ],
               ]}
             />
-            <LiveHistory key={group.name} at={at} row={group} rate="outPerSecond" />
-            <Queues queues={queues} />
+            <LiveHistory key={group.name} kind="group" at={at} row={group} />
+            <Queues queues={queues} explained={explanation.error ? undefined : explanation.response?.data.queues} />
             <ClientsCard group={name} />
             <GroupSettings name={name} />
           </>
@@ -97,7 +101,14 @@ export function GroupPage({ name }: { name: string }) {
   );
 }
 
-function Queues({ queues }: Pick<GroupDetails, "queues">) {
+const queueKey = ({ ring, topic, queue }: Pick<GroupQueue, "ring" | "topic" | "queue">) => `${ring} ${topic} ${queue}`;
+
+function Queues({ queues, explained }: Pick<GroupDetails, "queues"> & { explained?: Explanation["queues"] }) {
+  const readers = useMemo(() => new Map(explained?.map((queue) => [queueKey(queue), queue.client])), [explained]);
+  function reader(queue: GroupQueue) {
+    const client = readers.get(queueKey(queue));
+    return <span class="breakable">{client === undefined ? t("unknown") : (client ?? t("none"))}</span>;
+  }
   return (
     <Card title={t("Queues")}>
       <PagedTable<GroupQueue>
@@ -105,7 +116,7 @@ function Queues({ queues }: Pick<GroupDetails, "queues">) {
         page={queues}
         parameter="queues"
         empty="This group has no offset in a topic that you may see."
-        id={({ ring, topic, queue }) => `${ring} ${topic} ${queue}`}
+        id={queueKey}
         columns={[
           column("Topic", ({ topic }) => <a href={href(["topics", topic])}>{topic}</a>),
           column("Queue", ({ ring, queue, expired }) => (
@@ -113,6 +124,7 @@ function Queues({ queues }: Pick<GroupDetails, "queues">) {
               {ring} / {queue} {expired && <Badge tone="bad">{t("Unconsumed messages have expired")}</Badge>}
             </>
           )),
+          ...(explained ? [column("Read by", reader)] : []),
           figure("Group's offset", ({ topic, ring, queue, offset }) =>
             offset === null ? (
               t("none")

@@ -10,7 +10,7 @@ import { bytes, hexDump, indentJson, instant, plain } from "../format";
 import { type Phrase, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { LetterState, OriginalTopic } from "./dead-letters";
-import { Receipts } from "./receipts";
+import { MessageStory } from "./story";
 
 /** More than this would stall the browser; the download has the rest. */
 const SHOWN_BYTES = 128 * 1024;
@@ -29,8 +29,8 @@ export function MessagePage({ name: topic }: { name: string }) {
               <Summary {...data.message} />
               <Place {...data} />
             </div>
+            <MessageStory {...data.message} />
             <Body key={data.message.offsetId} file={data.message.offsetId} body={data.message.body} />
-            {data.message.handled === null && <Receipts {...data.message} />}
             <Card title={t("Properties")}>
               <Facts items={Object.entries(data.message.properties)} />
             </Card>

@@ -1,3 +1,4 @@
+import { Stethoscope } from "lucide-preact";
 import { useMemo } from "preact/hooks";
 import { get, url } from "../api/client";
 import { EVERY_MS, useResource } from "../api/hooks";
@@ -30,6 +31,10 @@ export function OverviewPage() {
     <>
       <Heading title={t("Overview")}>
         {overview.response && <small>{t("As of {time}", { time: clock(overview.response.at) })}</small>}
+        <a class="button" href={href(["doctor"])}>
+          <Stethoscope />
+          {t("Check the cluster")}
+        </a>
       </Heading>
       <Loaded from={overview}>
         {(data, at) => (

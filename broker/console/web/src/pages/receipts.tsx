@@ -1,5 +1,5 @@
 import type { Receipt } from "../api/action-types";
-import { ApiError } from "../api/client";
+import { hasStatus } from "../api/client";
 import { EVERY_MS, useApi } from "../api/hooks";
 import type { Message, Page } from "../api/types";
 import { Badge, Card, Loaded, type Tone } from "../components/layout";
@@ -10,17 +10,19 @@ import { href } from "../route";
 const STATES: Record<string, [Phrase, Tone]> = {
   consumed: ["Consumed", "good"],
   waiting: ["Not yet consumed", "warn"],
+  "in-flight": ["In flight", "info"],
+  retrying: ["Awaits a retry", "warn"],
   filtered: ["Filtered out", "neutral"],
   "dead-letter": ["Became a dead letter", "bad"],
 };
 
-function State({ group, state }: Receipt) {
+export function StateInGroup({ group, state }: { group: string; state: string | null }) {
   const [phrase, tone] = STATES[state ?? ""] ?? ["unknown", "neutral"];
   const badge = <Badge tone={tone}>{t(phrase)}</Badge>;
   return state === "dead-letter" ? <a href={href(["dead-letters", group], { handled: true })}>{badge}</a> : badge;
 }
 
-/** Shows which groups have consumed a message. */
+/** Shows which groups have consumed a message, for a ring that cannot tell its story. */
 export function Receipts({ topic, ring, position }: Message) {
   const receipts = useApi<Page<Receipt>>(
     "message/groups",
@@ -28,7 +30,7 @@ export function Receipts({ topic, ring, position }: Message) {
     EVERY_MS.lists,
   );
   // A pending timed message is in no queue, and a delayed message is in an internal queue of the broker.
-  if (receipts.error instanceof ApiError && [403, 404].includes(receipts.error.status ?? 0)) return null;
+  if (hasStatus(receipts.error, 403, 404)) return null;
   return (
     <Card title={t("Consumed by")}>
       <Loaded from={receipts}>
@@ -42,7 +44,7 @@ export function Receipts({ topic, ring, position }: Message) {
               empty="No group that you may see consumes this topic."
               columns={[
                 column("Group", ({ group }) => <a href={href(["groups", group])}>{group}</a>),
-                column("State", (receipt) => <State {...receipt} />),
+                column("State", (receipt) => <StateInGroup {...receipt} />),
                 figure("Group's offset", ({ offset }) => offset ?? "–"),
               ]}
             />

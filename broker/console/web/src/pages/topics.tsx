@@ -10,6 +10,7 @@ import { bytes, count, dateTime, rate } from "../format";
 import { named, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { GroupList } from "./groups";
+import { SendersCard } from "./senders";
 import { CreateTopic, TopicActions, TopicSettings } from "./topic-actions";
 
 const retention = (topic: TopicRow) =>
@@ -77,7 +78,8 @@ export function TopicPage({ name }: { name: string }) {
                 [t("Lag"), count(topic.lag)],
               ]}
             />
-            <LiveHistory key={topic.name} at={at} row={topic} rate="inPerSecond" />
+            <LiveHistory key={topic.name} kind="topic" at={at} row={topic} />
+            <SendersCard topic={name} />
             <Card title={t("Queues")}>
               <Queues topic={name} queues={queues} />
             </Card>

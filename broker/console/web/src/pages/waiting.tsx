@@ -11,6 +11,7 @@ import { bytes, count, dateTime, instant, plain } from "../format";
 import { type Phrase, t } from "../i18n/text";
 import { changeQuery, currentRoute, href } from "../route";
 import { Body } from "./message";
+import { PendingStory } from "./story";
 
 interface Kind {
   path: "timers" | "transactions";
@@ -167,6 +168,7 @@ function WaitingMessage({ topic, kind }: { topic: string; kind: Kind }) {
                 ]}
               />
             </Card>
+            {waiting.id && <PendingStory topic={topic} ring={waiting.ring} id={waiting.id} />}
             <Body key={message.offsetId} file={message.offsetId} body={message.body} />
             <Card title={t("Properties")}>
               <Facts items={Object.entries(message.properties)} />

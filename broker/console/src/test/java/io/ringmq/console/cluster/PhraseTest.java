@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringmq.server.explain.Cause;
+import io.ringmq.server.explain.Milestone;
 import io.ringmq.server.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +23,45 @@ import org.junit.jupiter.api.Test;
 class PhraseTest {
     private static final Pattern CALL = Pattern.compile("Phrase\\.([A-Z_]+)\\)?\\.with\\((.*?)(?=;|Phrase\\.[A-Z])");
     private static final Pattern NAME = Pattern.compile("\\barg\\(\"(\\w+)\"");
+    private static final Pattern TRANSLATION = Pattern.compile("(?m)^  \"?([a-z-]+)\"?:\\s+\"(.*)\",$");
+
+    @Test
+    void everyFindingAndEventIsTranslatedWithItsArguments() throws IOException {
+        String chinese = Files.readString(Path.of("web/src/i18n/zh-api.ts"))
+                .split("export const zhExplanations", -1)[1]
+                .split("\n};", -1)[0];
+        Map<String, Set<String>> translated = TRANSLATION
+                .matcher(chinese)
+                .results()
+                .collect(Collectors.toMap(entry -> entry.group(1), entry -> argumentsOf(entry.group(2))));
+        Map<String, String> english = explanations();
+        english.forEach((code, template) -> assertEquals(argumentsOf(template), translated.get(code), code));
+        assertEquals(english.keySet(), translated.keySet());
+    }
+
+    /** The console translates all texts by their code alone. */
+    @Test
+    void noPhraseHasTheCodeOfAFindingOrEvent() {
+        Set<String> codes = explanations().keySet();
+        assertEquals(
+                List.of(),
+                Stream.of(Phrase.values())
+                        .map(Phrase::code)
+                        .filter(codes::contains)
+                        .toList());
+    }
+
+    /** Returns the English templates by their codes, and throws if two have the same code. */
+    private static Map<String, String> explanations() {
+        return Stream.concat(
+                        Stream.of(Cause.values()).flatMap(cause -> cause.templates().entrySet().stream()),
+                        Stream.of(Milestone.values()).map(event -> Map.entry(Text.codeOf(event), event.template())))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private static Set<String> argumentsOf(String template) {
+        return Set.copyOf(Text.argumentNames(template));
+    }
 
     @Test
     void theManualHasEveryPhraseAndNoOther() throws IOException {
