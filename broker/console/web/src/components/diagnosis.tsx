@@ -25,7 +25,9 @@ export const Diagnoses = ({ findings, linked }: { findings: Diagnosis[]; linked?
         <div class="diagnosis">
           <p>
             <strong>{say(finding.text)}</strong>{" "}
-            {linked && finding.group && <a href={href(["groups", finding.group])}>{t("Show the group")}</a>}
+            {linked && finding.group && (
+              <a href={href(["groups", finding.group])}>{t("Show group {group}", { group: finding.group })}</a>
+            )}
           </p>
           <Cure {...finding} />
         </div>

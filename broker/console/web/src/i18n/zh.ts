@@ -385,7 +385,7 @@ export const zh = {
   Setting: "配置项",
   Settings: "配置",
   "Show all {n}": "显示全部 {n} 次",
-  "Show the group": "查看消费组",
+  "Show group {group}": "查看消费组 {group}",
   "Show the topic": "查看主题",
   "Show threads": "查看线程",
   "Since you opened this page": "自打开本页起",

@@ -105,9 +105,10 @@ const queueKey = ({ ring, topic, queue }: Pick<GroupQueue, "ring" | "topic" | "q
 
 function Queues({ queues, explained }: Pick<GroupDetails, "queues"> & { explained?: Explanation["queues"] }) {
   const readers = useMemo(() => new Map(explained?.map((queue) => [queueKey(queue), queue.client])), [explained]);
+  // An explanation omits idle retry queues, and some queues of a very wide group.
   function reader(queue: GroupQueue) {
     const client = readers.get(queueKey(queue));
-    return <span class="breakable">{client === undefined ? t("unknown") : (client ?? t("none"))}</span>;
+    return <span class="breakable">{client === undefined ? "–" : (client ?? t("none"))}</span>;
   }
   return (
     <Card title={t("Queues")}>

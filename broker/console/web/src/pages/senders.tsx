@@ -5,7 +5,7 @@ import type { Page } from "../api/types";
 import { Unreachable } from "../components/diagnosis";
 import { Card, Loaded } from "../components/layout";
 import { column, figure, PAGE_SIZE, PagedTable, paging } from "../components/table";
-import { bytes, count, dateTime, rate } from "../format";
+import { bytes, clock, count, rate } from "../format";
 import { t } from "../i18n/text";
 
 /** The response has all senders, and the browser pages them. */
@@ -40,12 +40,12 @@ export function SendersCard({ topic }: { topic: string }) {
                 column("Address", ({ address }) => address),
                 column("User", ({ user }) => user ?? "–"),
                 column("Client", ({ client }) => <span class="breakable">{client ?? "–"}</span>),
-                column("Producer group", ({ group }) => <span class="breakable">{group ?? "–"}</span>),
+                column("Producer group", ({ group }) => group ?? "–"),
                 column("Protocol", ({ protocol }) => (protocol === "grpc" ? "gRPC" : protocol)),
                 figure("Messages in", ({ perSecond }) => rate(perSecond)),
                 figure("Messages", ({ messages }) => count(messages)),
                 figure("Size", (sender) => bytes(sender.bytes)),
-                figure("Last send", ({ idleMs }) => dateTime(at - idleMs)),
+                figure("Last send", ({ idleMs }) => clock(at - idleMs)),
               ]}
             />
             {data.more && <small>{t("There are more senders than the rings keep or list.")}</small>}

@@ -64,7 +64,7 @@ function Events({ events, unreachable }: Story) {
         id={({ n }) => String(n)}
         columns={[
           column("Event", ({ text }) => say(text)),
-          column("Time", ({ at }) => <span class="unbroken">{at === null ? "–" : instant(at)}</span>),
+          column("Time", ({ at }) => (at === null ? "–" : instant(at))),
           column("Basis", ({ basis }) => <span class="muted">{named(BASES, basis)}</span>),
         ]}
       />
