@@ -45,12 +45,18 @@ record BrowsingWalk(ConsoleTab tab, CommandShell ringmq) {
         assertThat(tab.row("Topics", "haystack")).containsText("8.6 MiB");
         tab.follow("haystack");
         assertThat(tab.fact("Estimated size")).hasText("8.6 MiB");
-        assertThat(tab.named(AriaRole.IMG, "Lag: now 30, at most 30.")).isVisible();
+        assertLag(30);
         tab.follow("cows");
         assertThat(tab.page().locator("h1")).hasText(Pattern.compile("cows$"));
-        assertThat(tab.named(AriaRole.IMG, "Lag: now 30, at most 30.")).isVisible();
+        assertLag(30);
         ringmq.ok("consume haystack --group cows --format %o");
-        assertThat(tab.named(AriaRole.IMG, "Lag: now 0, at most 30.")).isVisible();
+        assertLag(0);
         tab.inspect("group-charts");
+    }
+
+    /** The rings may have recorded a minute while the group had all 32 messages before it. */
+    private void assertLag(int now) {
+        assertThat(tab.main().getByRole(AriaRole.IMG).nth(1))
+                .hasAttribute("aria-label", Pattern.compile("Lag: now " + now + ", at most 3[0-2]\\."));
     }
 }

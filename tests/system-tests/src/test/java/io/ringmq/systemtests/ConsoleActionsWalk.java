@@ -200,8 +200,8 @@ final class ConsoleActionsWalk {
         }
         tab.inspect("send");
         tab.follow("Open the message");
-        assertThat(tab.row("Consumed by", "till")).containsText("Became a dead letter");
-        assertThat(tab.row("Consumed by", "audit")).containsText("Filtered out");
+        assertThat(tab.row("In each group", "till")).containsText("Became a dead letter");
+        assertThat(tab.row("In each group", "audit")).containsText("Filtered out");
         tab.inspect("message-consumed");
     }
 

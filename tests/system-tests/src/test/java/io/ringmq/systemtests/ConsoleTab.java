@@ -157,7 +157,7 @@ final class ConsoleTab implements AutoCloseable {
                     .setFullPage(dialog().count() == 0)
                     .setPath(Path.of(directory, name + ".png")));
         }
-        assertThat(page.locator("main i, main script")).hasCount(0);
+        assertThat(page.locator("main i, main script, main [onerror]")).hasCount(0);
         // A page that updates itself while it is checked can mislead the check.
         if (!violations().isEmpty()) {
             assertEquals(List.of(), violations(), name);

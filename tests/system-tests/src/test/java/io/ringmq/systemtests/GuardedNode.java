@@ -10,6 +10,8 @@ import io.ringmq.cluster.Ports;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Daemon;
 import io.ringmq.cluster.process.Distribution;
+import io.ringmq.cluster.stock.StockClient;
+import io.ringmq.cluster.stock.StockRelease;
 import io.ringmq.remoting.access.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,6 +107,12 @@ final class GuardedNode implements AutoCloseable {
                 .timeout(TIMEOUT)
                 .checker(open -> Decision.UNKNOWN)
                 .build();
+    }
+
+    /** Returns the stock programs of a release, which need the options {@code user} and {@code secret}. */
+    StockClient stock(StockRelease version) {
+        return new StockClient(
+                Distribution.fromSystemProperty(), version, "127.0.0.1:" + port, dir.resolve("client-" + version));
     }
 
     boolean hasRoute(String topic) {
