@@ -139,15 +139,21 @@ public final class ArchiveFeature implements Feature {
     }
 
     private long packBytes() {
-        return Math.min(MAX_PACK_BYTES, memoryBytes.getAsLong() / PACK_DIVISOR);
+        return packBytesOf(memoryBytes.getAsLong());
+    }
+
+    private static long packBytesOf(long limitBytes) {
+        return Math.min(MAX_PACK_BYTES, limitBytes / PACK_DIVISOR);
     }
 
     private long cacheBytes() {
         return memoryBytes.getAsLong() - packBytes();
     }
 
+    /** Counts the largest pack that the share allows, because the current limit depends on this result. */
     private long usedMemoryBytes() {
-        return cache.bytes() + (state.holdOffset() == ArchiveState.NO_HOLD ? 0 : packBytes());
+        long largestPackBytes = packBytesOf(ring.proposals().budgets().heapBytes(Share.ARCHIVE));
+        return cache.bytes() + (state.holdOffset() == ArchiveState.NO_HOLD ? 0 : largestPackBytes);
     }
 
     public IndexBudget indexBudget() {

@@ -74,7 +74,7 @@ public final class Budgets {
      * Lends heap that the budgets do not use to a cache, and returns the cache's limit. All caches together get at most half of the free
      * bytes, so that connections keep the other half. Each gets at least the smallest size of its share.
      *
-     * @param usedBytes must not wait for a lock that is held while a limit is read
+     * @param usedBytes must not read a limit, nor wait for a lock that is held while one is read
      */
     public LongSupplier borrowHeap(Share share, LongSupplier usedBytes) {
         borrowed.add(usedBytes);
