@@ -70,7 +70,13 @@ export const zhExplanations: Record<string, string> = {
   "topic-unreadable": "主题 {topic} 的读取已被关闭。",
   "topic-unreadable-cure": "重新开启读取，除非该主题正在迁移。",
   "missing-right": "来自 {address} 的用户 {user} 被拒绝，因为缺少 {resource} 的 {action} 权限。",
-  "missing-right-cure": "授予该权限，除非有规则特意拒绝。",
+  "missing-right-cure": "如果该用户确实应该以这个消费组的身份消费，请授予该权限。",
+  "refused-user": "{address} 上的用户 {user} 尝试以消费组 {group} 的身份消费，但缺少 {resource} 的 {action} 权限。",
+  "refused-user-cure": "如果该用户属于这个消费组，请授予该权限；否则请修正该应用。",
+  "too-many-queues": "消费组 {group} 有堆积，但复制环 {ring} 正在使用的队列太多，无法判断是否有队列停滞。",
+  "too-many-queues-cure": "请查询两次并比较位点。更大的堆可以让节点跟踪更多队列。",
+  "key-missing": "未检查副本、备份、证书、可用区和版本，因为这需要管理密钥。",
+  "key-missing-cure": "请为命令指定 --key-file，或为控制台所在节点设置 adminKeyFile。",
   "no-consumer": "消费组 {group} 没有消费者在线，堆积量为 {messages}。",
   "no-consumer-cure": "启动应用。若应用已在运行，请检查其消费组、地址和凭据，并查看其日志。",
   "missing-topic": "消费组 {group} 订阅的主题 {topic} 不存在。",
@@ -212,6 +218,7 @@ export const zhKinds: Record<string, string> = {
 /** The values of the argument `detail` that come from the console rather than from a node. */
 export const zhDetails = new Map([
   ["no leader is known", "没有已知的主节点"],
+  ["all of its nodes are down or out of reach", "它的所有节点都已停止或无法连接"],
   ["an election is under way", "正在选举"],
   ["it is down or out of reach", "节点已停止或无法连接"],
 ]);

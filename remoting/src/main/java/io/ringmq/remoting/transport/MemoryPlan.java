@@ -86,8 +86,8 @@ public record MemoryPlan(
 
         /** The most that the archive's cache and uploads borrow from the unused part of the budgets. */
         ARCHIVE("archive, borrowed from unused budgets", Scope.RING, 10, 1, 256),
-        ACTIVITY("readers and senders, also borrowed", Scope.RING, 2, 0, 32),
-        HISTORY("last hour of topics and groups, also borrowed", Scope.RING, 2, 0, 32),
+        ACTIVITY("readers and senders, also borrowed", Scope.RING, 2, 0, 128),
+        HISTORY("last hour of topics and groups, also borrowed", Scope.RING, 2, 0, 128),
 
         /** The requests of all ports. The minimum and the maximum apply to one pool. */
         REQUESTS("requests in flight", Scope.NODE, 12.5, 16, 128),

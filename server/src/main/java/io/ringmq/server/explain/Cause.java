@@ -44,7 +44,7 @@ public enum Cause {
     MISSING_RIGHT(
             CRITICAL,
             "User {user} at {address} is refused, because it lacks the right {action} on {resource}.",
-            "Grant the right, unless a rule denies it on purpose.",
+            "If that user is meant to consume as this group, grant the right.",
             "ringmq acl allow {user} {action} {resource}"),
     NO_CONSUMER(
             CRITICAL,
@@ -141,11 +141,21 @@ public enum Cause {
             "Group {group} has more members than queues: {members} members share {queues} queues, so some are idle.",
             "Add queues, which moves ordering keys, or let the group pop.",
             "ringmq topic change {topic} --queues {members}"),
+    TOO_MANY_QUEUES(
+            WARNING,
+            "Group {group} is behind, and ring {ring} has too many queues in use to tell whether one of them stands still.",
+            "Ask twice, and compare the offsets. A larger heap lets a node follow more queues.",
+            ""),
     FALLS_BEHIND(
             WARNING,
             "The consumers of {group} are slower than the producers, and will not catch up: {out} against {in} messages a second, with a lag of {messages}.",
             "Add consumers or listener threads, or make the listener faster.",
             "ringmq group history {group}"),
+    REFUSED_USER(
+            WARNING,
+            "User {user} at {address} has tried to consume as group {group}, and lacks the right {action} on {resource}.",
+            "If that user belongs in this group, grant the right. Otherwise correct that application.",
+            ""),
     CATCHES_UP(
             INFO,
             "Group {group} is behind by {messages} messages and catches up in about {remaining}: it consumes {out} a second, and {in} arrive.",
@@ -173,6 +183,11 @@ public enum Cause {
     RING_STOPPED(CRITICAL, "Ring {ring} takes no messages: {detail}", "Follow that advice.", "ringmq cluster status"),
     RING_DEGRADED(WARNING, "Ring {ring} needs attention: {detail}", "Follow that advice.", "ringmq cluster status"),
     NOT_CHECKED(WARNING, "Not checked: {detail}", "Remove that obstacle, and run the check again.", ""),
+    KEY_MISSING(
+            WARNING,
+            "Replicas, backups, certificates, zones and releases were not checked, because that needs the admin key.",
+            "Give the command --key-file, or give the node of the console an adminKeyFile.",
+            ""),
     BACKLOG_EXPIRES(
             CRITICAL,
             "Retention may begin to delete messages of {topic} in {remaining}, although group {group} has not consumed them. Its lag: {messages}.",

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the story of a message from the state of its ring and from traces. Every call blocks for a few seconds at most. */
@@ -74,42 +73,65 @@ public final class MessageExplainer {
                     "offset",
                     message.offset()));
         }
-        List<String> unreachable = addTraces(message.id(), events);
-        return new Story(topic, ring, message.id(), false, events, facts.groups(), facts.totalGroups(), unreachable);
+        boolean waits = !facts.queued() && message.id() != null;
+        if (waits) {
+            events.add(Milestone.AWAITS_TIME.at(dueMs(message), Basis.KNOWN));
+        }
+        List<String> unreachable = addTraces(message.id(), group, events);
+        return new Story(topic, ring, message.id(), waits, events, facts.groups(), facts.totalGroups(), unreachable);
     }
 
     private Optional<String> user(List<Ring> own, MessageView message) {
-        return Replies.ofLeaders(
+        List<String> users = Replies.ofLeaders(
                         rings, own, RecordJson.request(RequestCode.LIST_SENDERS, new Senders.Query(message.topic())))
                 .succeeded()
                 .flatMap(reply -> reply.decode(Senders.class).senders().stream())
                 .filter(sender -> sender.address().equals(message.bornHost()))
                 .map(Sender::user)
                 .filter(Objects::nonNull)
-                .findFirst();
+                .distinct()
+                .toList();
+        // The users of a console share its connection.
+        return users.size() == 1 ? Optional.of(users.get(0)) : Optional.empty();
     }
 
     private static Optional<Event> timer(MessageView message) {
-        String due = message.properties().getOrDefault(PropertyNames.TIMER_OUT_MS, "");
-        if (due.matches("[0-9]{1,18}")) {
-            return Optional.of(Milestone.WAS_TIMED.at(Long.parseLong(due), Basis.KNOWN));
-        }
         boolean hadLevel = message.topic().equals(message.properties().get(PropertyNames.REAL_TOPIC))
                 && message.properties().containsKey(PropertyNames.REAL_QID);
-        return hadLevel ? Optional.of(Milestone.WAS_TIMED.at(null, Basis.KNOWN)) : Optional.empty();
+        Long dueMs = dueMs(message);
+        return hadLevel || dueMs != null ? Optional.of(Milestone.WAS_TIMED.at(dueMs, Basis.KNOWN)) : Optional.empty();
     }
 
-    /** Returns the stories of the timed messages and open transactions of a topic that have an id or a key. */
+    private static @Nullable Long dueMs(MessageView message) {
+        String due = message.properties().getOrDefault(PropertyNames.TIMER_OUT_MS, "");
+        return due.matches("[0-9]{1,18}") ? Long.valueOf(due) : null;
+    }
+
+    /**
+     * Returns the stories of the timed messages and open transactions of a topic that have an id or a key.
+     *
+     * @throws ExplainException if the user may not read the topic, or if none was found and the search is incomplete
+     */
     public List<Story> pending(String topic, String idOrKey) {
-        return Stream.of(false, true)
-                .map(transactions -> RecordJson.request(
-                        RequestCode.FIND_WAITING, new WaitingSearch(topic, transactions, idOrKey, 0, MAX_PENDING)))
-                .flatMap(request ->
-                        Replies.ofLeaders(rings, all, request).requireAllowed().succeeded())
-                .flatMap(reply -> reply.decode(Matches.class).items().stream())
-                .limit(MAX_PENDING)
-                .map(this::pending)
-                .toList();
+        List<Waiting> found = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (boolean transactions : List.of(false, true)) {
+            Command request = RecordJson.request(
+                    RequestCode.FIND_WAITING, new WaitingSearch(topic, transactions, idOrKey, 0, MAX_PENDING));
+            Replies replies = Replies.ofLeaders(rings, all, request).requireAllowed();
+            problems.addAll(replies.problems());
+            replies.succeeded().forEach(reply -> {
+                Matches matches = reply.decode(Matches.class);
+                found.addAll(matches.items());
+                if (matches.resumeAt() != null) {
+                    problems.add(reply.ring() + " has more waiting messages than a search reads");
+                }
+            });
+        }
+        if (found.isEmpty() && !problems.isEmpty()) {
+            throw new ExplainException(ExplainException.Reason.UNAVAILABLE, problems.get(0));
+        }
+        return found.stream().limit(MAX_PENDING).map(this::pending).toList();
     }
 
     private Story pending(Waiting waiting) {
@@ -139,12 +161,12 @@ public final class MessageExplainer {
                                 String.valueOf(waiting.producerGroup()),
                                 "checks",
                                 checks));
-        List<String> unreachable = addTraces(waiting.id(), events);
+        List<String> unreachable = addTraces(waiting.id(), "", events);
         return new Story(waiting.topic(), waiting.ring(), waiting.id(), true, events, List.of(), 0, unreachable);
     }
 
     /** Adds the traces that the user may read, and returns the rings that have not responded. */
-    private List<String> addTraces(@Nullable String id, List<Event> events) {
+    private List<String> addTraces(@Nullable String id, String group, List<Event> events) {
         if (id == null || id.isEmpty()) {
             return List.of();
         }
@@ -157,6 +179,7 @@ public final class MessageExplainer {
                                 TopicNames.TRACE, id, MAX_TRACES, 0, Long.MAX_VALUE, false, null, null)));
         events.addAll(Traces.of(
                 id,
+                group,
                 replies.succeeded()
                         .flatMap(reply -> MessageLayout.readAll(reply.body().duplicate()).stream())
                         .toList()));

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The responses of several replicas to one request, which they get concurrently. */
 public record Replies(List<Reply> all) {
+    /** The reason for a ring without any replica to ask. */
+    public static final String ALL_DOWN = "all of its nodes are down or out of reach";
+
     private static final Set<Integer> NOT_FOUND = Set.of(
             ResponseCode.TOPIC_NOT_EXIST, ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, ResponseCode.QUERY_NOT_FOUND);
 
@@ -47,7 +50,9 @@ public record Replies(List<Reply> all) {
 
     public static Replies ofReplicas(Rings rings, List<Ring> chosen, Command request) {
         return await(chosen.stream()
-                .flatMap(ring -> ring.replicas().stream().map(address -> send(rings, ring.name(), address, request))));
+                .flatMap(ring -> ring.replicas().isEmpty()
+                        ? Stream.of(CompletableFuture.completedFuture(unanswered(ring.name(), "any address", ALL_DOWN)))
+                        : ring.replicas().stream().map(address -> send(rings, ring.name(), address, request))));
     }
 
     public static Replies ofLeaders(Rings rings, List<Ring> chosen, Command request) {

@@ -4,6 +4,7 @@ import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.server.explain.MessageFacts.Basis;
 import io.ringmq.server.explain.Story.Event;
 import io.ringmq.server.inspect.MessageView;
+import io.ringmq.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +20,11 @@ import java.util.stream.Stream;
 final class Traces {
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_EVENTS = 100;
+
+    private static final List<String> OF_CONSUMERS = Stream.of(
+                    Milestone.TRACE_RECEIVED, Milestone.TRACE_CONSUMED, Milestone.TRACE_FAILED)
+            .map(Text::codeOf)
+            .toList();
 
     private final String messageId;
     private final List<Event> events = new ArrayList<>();
@@ -42,8 +48,8 @@ final class Traces {
         this.messageId = messageId;
     }
 
-    /** Returns the events of one message in some messages of the trace topic, by time. */
-    static List<Event> of(String messageId, List<WireMessage> traces) {
+    /** Returns the events of one message in some messages of the trace topic, by time. Unless the group is empty, other consumers are left out. */
+    static List<Event> of(String messageId, String group, List<WireMessage> traces) {
         List<Line> lines = traces.stream()
                 .flatMap(trace -> lines(trace, messageId))
                 .distinct()
@@ -53,6 +59,9 @@ final class Traces {
         lines.forEach(decoded::read);
         lines.forEach(decoded::readEnd);
         return decoded.events.stream()
+                .filter(event -> group.isEmpty()
+                        || !OF_CONSUMERS.contains(event.text().code())
+                        || group.equals(event.text().args().get("group")))
                 .sorted(Comparator.comparingLong(event -> Objects.requireNonNullElse(event.at(), Long.MAX_VALUE)))
                 .limit(MAX_EVENTS)
                 .toList();

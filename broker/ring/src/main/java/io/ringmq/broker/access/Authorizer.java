@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authorizer implements TopicRights {
     private static final int MAX_NOTED_GROUPS = 4;
+
+    /** An explanation advises granting the right, so a client must not be able to name a pattern. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w%|-]+");
 
     private final String ring;
     private final UserAuthenticator accounts;
@@ -135,7 +139,9 @@ public final class Authorizer implements TopicRights {
     }
 
     private static boolean isConsuming(Right right) {
-        return right.actions().get(0) == Action.SUB && right.name().length() <= TopicNames.MAX_INTERNAL_LENGTH;
+        return right.actions().get(0) == Action.SUB
+                && right.name().length() <= TopicNames.MAX_INTERNAL_LENGTH
+                && PLAIN_NAME.matcher(right.name()).matches();
     }
 
     private boolean lacks(String name, Right right, String address) {

@@ -58,7 +58,7 @@ public final class ExplainFeature implements Feature {
         messages = new MessageInspector(ring, sources);
         history = new HourHistory(
                 ring.view(), sources.counts, used -> ring.proposals().budgets().borrowHeap(Share.HISTORY, used));
-        outlook = new OutlookInspector(ring, sources.archive.policy(), retention);
+        outlook = new OutlookInspector(ring, membership.consumers(), sources.archive.policy(), retention);
         sampling = runtime.timer()
                 .every(
                         "recording the last hour of " + ring.identity().ringName(),

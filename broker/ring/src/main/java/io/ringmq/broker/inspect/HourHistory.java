@@ -89,11 +89,21 @@ final class HourHistory {
                 });
             }
         }
-        record(nowMs / History.PERIOD_MS, isCurrent ? uptimeMs : NEVER, topicLags, groupLags);
+        // The apply thread takes the lock for deletions, so the state is read before.
+        Map<String, Long> totals = new HashMap<>();
+        for (TopicConfig topic : isCurrent ? view.topics() : List.<TopicConfig>of()) {
+            Arrays.stream(view.usedQueues(topic.name()))
+                    .forEach(queue -> totals.merge(topic.name(), view.maxOffset(topic.name(), queue), Long::sum));
+        }
+        record(nowMs / History.PERIOD_MS, isCurrent ? uptimeMs : NEVER, totals, topicLags, groupLags);
     }
 
     private synchronized void record(
-            long minute, long sampleMs, Map<String, Long> topicLags, Map<String, Long> groupLags) {
+            long minute,
+            long sampleMs,
+            Map<String, Long> totals,
+            Map<String, Long> topicLags,
+            Map<String, Long> groupLags) {
         double seconds =
                 lastSampleMs == NEVER || sampleMs == NEVER ? 0 : Math.max(1, sampleMs - lastSampleMs) / 1_000.0;
         lastMinute = minute;
@@ -103,12 +113,10 @@ final class HourHistory {
             return;
         }
         Map<String, Long> arrived = new HashMap<>();
-        for (TopicConfig topic : view.topics()) {
-            String name = topic.name();
-            long total = Arrays.stream(view.usedQueues(name))
-                    .mapToLong(queue -> view.maxOffset(name, queue))
-                    .sum();
-            Series series = total == 0 ? null : series(topics, name, minute);
+        for (Map.Entry<String, Long> topic : totals.entrySet()) {
+            String name = topic.getKey();
+            long total = topic.getValue();
+            Series series = view.topic(name) == null ? null : series(topics, name, minute);
             if (series != null) {
                 long stored = seconds == 0 || series.fromMinute > minute ? 0 : Math.max(0, total - series.last);
                 arrived.put(name, stored);

@@ -5,7 +5,9 @@ import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.Subscription;
+import io.ringmq.broker.message.FencedRetries;
 import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.service.RingServices;
@@ -27,7 +29,6 @@ import io.ringmq.server.explain.MessageFacts.GroupState;
 import io.ringmq.server.explain.MessageFacts.State;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,11 +43,8 @@ import org.jspecify.annotations.Nullable;
 final class MessageInspector {
     private static final int MAX_GROUPS = 100;
 
-    /** The number of delayed copies that are examined. Each group leaves one for each of its retries. */
-    private static final int MAX_DELAYED = 64;
-
     /** Copies with the same hash, or of another topic, may precede the one that is wanted. */
-    private static final int MAX_COPIES = 3;
+    private static final int MAX_COPIES = 8;
 
     private final SharedState view;
     private final StoredMessages stored;
@@ -63,11 +61,12 @@ final class MessageInspector {
     }
 
     MessageFacts facts(MessageFacts.Query query, Visibility visibility) {
-        ByteBuffer bytes = browser.require(query.topic(), query.position());
+        ByteBuffer asked = browser.require(query.topic(), query.position());
+        ByteBuffer bytes = isQueued(query.topic(), asked)
+                ? asked
+                : delivered(query.topic(), asked).orElse(asked);
         WireMessage message = MessageLayout.read(bytes.duplicate());
-        boolean queued = message.topic().equals(query.topic())
-                && view.read(message.topic(), message.queueId(), message.queueOffset(), 1).stream()
-                        .anyMatch(entry -> entry.physicalOffset() == query.position());
+        boolean queued = isQueued(query.topic(), bytes);
         Set<String> groups = new TreeSet<>();
         if (queued) {
             groups.addAll(view.groupsConsuming(message.topic()));
@@ -76,82 +75,113 @@ final class MessageInspector {
         groups.removeIf(group -> !RingInventory.isUserGroup(group)
                 || !visibility.group(group)
                 || !(query.consumerGroup().isEmpty() || group.equals(query.consumerGroup())));
-        List<Copy> delayed = groups.isEmpty()
-                ? List.of()
-                : copies(SystemTopics.SCHEDULE, message, MAX_DELAYED).toList();
+        MessageCounts counts = sources.counts().get();
         return new MessageFacts(
                 browser.withoutBody(message),
                 SysFlags.transaction(message.sysFlag()) == SysFlags.TRANSACTION_COMMIT,
                 queued,
                 groups.stream()
                         .limit(MAX_GROUPS)
-                        .map(group -> state(group, message, bytes, delayed))
+                        .map(group -> state(group, message, bytes, counts))
+                        .map(state -> visibility.topicsOf(state.group()) ? state : withoutClient(state))
                         .toList(),
                 groups.size());
     }
 
-    /** A retry or dead letter of a message. Its body is not kept. */
-    private record Copy(String topic, String destination, int queueId, long offset, long position, int failures) {}
+    private static GroupState withoutClient(GroupState state) {
+        return new GroupState(state.group(), state.state(), state.basis(), state.failures(), null, state.handled());
+    }
 
-    /** Returns the later copies of a message in a topic, newest first. */
-    private Stream<Copy> copies(String topic, WireMessage original, int max) {
+    private boolean isQueued(String topic, ByteBuffer bytes) {
+        WireMessage message = MessageLayout.read(bytes.duplicate());
+        return message.topic().equals(topic)
+                && view.read(topic, message.queueId(), message.queueOffset(), 1).stream()
+                        .anyMatch(entry -> entry.physicalOffset() == message.physicalOffset());
+    }
+
+    /** Returns the copy of a timed message that its consumers receive, if it has become due. */
+    private Optional<ByteBuffer> delivered(String topic, ByteBuffer original) {
+        return laterWithSameId(topic, MessageLayout.read(original.duplicate()))
+                .filter(copy -> isQueued(topic, copy))
+                .reduce((newer, older) -> older);
+    }
+
+    /** Returns the newest messages of a topic that have the id of an earlier one. */
+    private Stream<ByteBuffer> laterWithSameId(String topic, WireMessage original) {
         String id = MessageProperties.find(original.properties(), PropertyNames.UNIQ_KEY);
         if (id == null || view.usedQueues(topic).length == 0) {
             return Stream.empty();
         }
-        return view.messagesWithKey(topic, id, 0, Long.MAX_VALUE, Long.MAX_VALUE, max).stream()
+        return view.messagesWithKey(topic, id, 0, Long.MAX_VALUE, Long.MAX_VALUE, MAX_COPIES).stream()
                 .filter(found -> found.physicalOffset() > original.physicalOffset())
                 .map(found -> stored.at(found.physicalOffset()))
                 .filter(Objects::nonNull)
-                .map(MessageLayout::read)
-                .filter(copy -> copy.topic().equals(topic) && isCopyOf(original, id, copy.properties()))
-                .map(copy -> new Copy(
-                        topic,
-                        MessageBrowser.destination(copy),
-                        copy.queueId(),
-                        copy.queueOffset(),
-                        copy.physicalOffset(),
-                        copy.reconsumeTimes()));
+                .filter(copy -> MessageLayout.topic(copy, 0).equals(topic)
+                        && id.equals(
+                                MessageProperties.find(MessageLayout.properties(copy, 0), PropertyNames.UNIQ_KEY)));
     }
 
-    private static boolean isCopyOf(WireMessage original, String id, String properties) {
-        String topic = MessageProperties.find(properties, PropertyNames.RETRY_TOPIC);
-        return id.equals(MessageProperties.find(properties, PropertyNames.UNIQ_KEY))
-                && (topic == null || topic.equals(original.topic()));
+    /** A message that was sent twice has one id, but each of its retries names the position of its own original. */
+    private static boolean isCopyOf(WireMessage original, WireMessage copy) {
+        String topic = MessageProperties.find(copy.properties(), PropertyNames.RETRY_TOPIC);
+        String origin = MessageProperties.find(copy.properties(), PropertyNames.ORIGIN_MESSAGE_ID);
+        boolean namesPosition = origin != null
+                && origin.matches("[0-9A-Fa-f]{32}|[0-9A-Fa-f]{56}")
+                && !origin.equals(MessageProperties.find(copy.properties(), PropertyNames.UNIQ_KEY));
+        return (topic == null || topic.equals(original.topic()))
+                && !(namesPosition
+                        && !origin.regionMatches(
+                                true, origin.length() - 16, String.format("%016X", original.physicalOffset()), 0, 16));
     }
 
-    private GroupState state(String group, WireMessage message, ByteBuffer bytes, List<Copy> delayed) {
+    /** Returns the newest retry or dead letter of a message that no reset has discarded. */
+    private Optional<WireMessage> newestCopy(String group, WireMessage message, MessageCounts counts) {
+        Stream<WireMessage> queued = Stream.of(
+                        TopicNames.deadLetter(group),
+                        TopicNames.retry(group),
+                        TopicNames.popRetry(group, message.topic()))
+                .flatMap(
+                        topic -> laterWithSameId(topic, message)
+                                .map(MessageLayout::read)
+                                .filter(copy -> isCopyOf(message, copy))
+                                .findFirst()
+                                .stream());
+        Stream<WireMessage> delayed = counts.delayedRetries(group)
+                .filter(retry -> retry.origin() == message.physicalOffset()
+                        && retry.topic().equals(message.topic()))
+                .limit(MAX_COPIES)
+                .map(retry -> stored.at(retry.physicalOffset()))
+                .filter(Objects::nonNull)
+                .map(MessageLayout::read);
+        FencedRetries fenced = new FencedRetries(view, stored);
+        return Stream.concat(queued, delayed)
+                .filter(copy -> !fenced.isDiscarded(copy))
+                .max(Comparator.comparingLong(WireMessage::physicalOffset));
+    }
+
+    /** The offset of a group may still be before a message that it has sent back, so only a pop outweighs a copy. */
+    private GroupState state(String group, WireMessage message, ByteBuffer bytes, MessageCounts counts) {
         GroupState original = inQueue(group, message.topic(), message.queueId(), message.queueOffset(), 0);
-        Optional<Copy> newest = Stream.concat(
-                        Stream.of(
-                                        TopicNames.deadLetter(group),
-                                        TopicNames.retry(group),
-                                        TopicNames.popRetry(group, message.topic()))
-                                .flatMap(topic ->
-                                        copies(topic, message, MAX_COPIES).limit(1)),
-                        delayed.stream().filter(copy -> copy.destination.equals(TopicNames.retry(group))))
-                .max(Comparator.comparingLong(Copy::position));
-        // After a reset the original is delivered again, whatever became of its copies. A stock consumer commits some
-        // seconds after it has sent a message back.
-        if (newest.isPresent() && original.state() != State.WAITING) {
-            return ofCopy(group, newest.get());
+        if (original.state() == State.IN_FLIGHT && original.basis() == Basis.KNOWN) {
+            return original;
         }
-        boolean isPopped = original.state() == State.IN_FLIGHT && original.basis() == Basis.KNOWN;
-        return !isPopped && isFilteredOut(group, message, bytes)
-                ? new GroupState(group, State.FILTERED, Basis.FILTER, 0, null, null)
-                : original;
+        return newestCopy(group, message, counts)
+                .map(copy -> ofCopy(group, copy))
+                .orElseGet(() -> isFilteredOut(group, message, bytes)
+                        ? new GroupState(group, State.FILTERED, Basis.FILTER, 0, null, null)
+                        : original);
     }
 
-    private GroupState ofCopy(String group, Copy copy) {
-        if (TopicNames.isDeadLetter(copy.topic)) {
-            boolean handled = new DeadLetterMarks(view, copy.topic, copy.queueId).isHandled(copy.offset);
-            return new GroupState(group, State.DEAD_LETTER, Basis.KNOWN, copy.failures, null, handled);
+    private GroupState ofCopy(String group, WireMessage copy) {
+        if (TopicNames.isDeadLetter(copy.topic())) {
+            boolean handled = new DeadLetterMarks(view, copy.topic(), copy.queueId()).isHandled(copy.queueOffset());
+            return new GroupState(group, State.DEAD_LETTER, Basis.KNOWN, copy.reconsumeTimes(), null, handled);
         }
-        GroupState retry = copy.topic.equals(SystemTopics.SCHEDULE)
+        GroupState retry = copy.topic().equals(SystemTopics.SCHEDULE)
                 ? null
-                : inQueue(group, copy.topic, copy.queueId, copy.offset, copy.failures);
+                : inQueue(group, copy.topic(), copy.queueId(), copy.queueOffset(), copy.reconsumeTimes());
         return retry == null || retry.state() == State.WAITING
-                ? new GroupState(group, State.RETRYING, Basis.KNOWN, copy.failures, null, null)
+                ? new GroupState(group, State.RETRYING, Basis.KNOWN, copy.reconsumeTimes(), null, null)
                 : retry;
     }
 

@@ -3,6 +3,8 @@ package io.ringmq.broker.inspect;
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.config.RetentionSettings;
+import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.LagTopics;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +36,17 @@ final class OutlookInspector {
     private final RingServices ring;
     private final SharedState view;
     private final RingRuntime runtime;
+    private final ConsumerGroups consumers;
     private final RetentionPolicy policy;
     private final RetentionSettings settings;
     private final Growth diskGrowth = new Growth();
+    private final Growth logGrowth = new Growth();
     private final Map<String, Growth> budgetGrowth = new HashMap<>();
 
     private record Backlog(String group, String topic, long ageMs) {}
 
-    OutlookInspector(RingServices ring, RetentionPolicy policy, RetentionSettings settings) {
+    OutlookInspector(RingServices ring, ConsumerGroups consumers, RetentionPolicy policy, RetentionSettings settings) {
+        this.consumers = consumers;
         this.ring = ring;
         this.policy = policy;
         this.settings = settings;
@@ -50,6 +56,7 @@ final class OutlookInspector {
 
     synchronized void sample() {
         long nowMs = runtime.uptimeMs().getAsLong();
+        logGrowth.add(nowMs, ring.group().log().endOffset());
         DiskUsage disk = runtime.gate().disk();
         if (disk != null) {
             diskGrowth.add(nowMs, disk.usedBytes());
@@ -91,9 +98,19 @@ final class OutlookInspector {
         long deadlineMs = runtime.uptimeMs().getAsLong() + SEARCH_MS;
         BacklogAges ages =
                 new BacklogAges(view, runtime.uptimeMs(), runtime.clock().millis());
-        for (String group : view.groupsWithOffsets()) {
+        // A group that is stuck at its first message may never have committed.
+        Map<String, ConsumerProfile> connected = consumers.profiles();
+        Set<String> groups = new TreeSet<>(view.groupsWithOffsets());
+        groups.addAll(connected.keySet());
+        for (String group : groups) {
+            ConsumerProfile profile = connected.get(group);
+            Set<String> topics = LagTopics.of(view, group);
+            topics.addAll(
+                    profile == null || profile.isBroadcasting()
+                            ? Set.of()
+                            : profile.subscriptions().keySet());
             if (RingInventory.isUserGroup(group) && visibility.group(group)) {
-                for (String topic : LagTopics.of(view, group)) {
+                for (String topic : topics) {
                     Long ageMs = RingInventory.isVisibleIn(group, topic, visibility)
                             ? ages.ageMs(group, Set.of(topic))
                             : null;
@@ -112,12 +129,21 @@ final class OutlookInspector {
     /** A backlog is reported in the last day of its retention, or in the last half of a short one. */
     private Optional<Expiring> expiring(Backlog backlog) {
         RetainedTopic retained = view.archive().topic(backlog.topic);
-        long retentionMs = retained == null ? policy.logRetentionMs() : policy.retentionMs(retained);
+        long ownMs = retained == null ? policy.logRetentionMs() : policy.retentionMs(retained);
+        long retentionMs = ownMs > policy.logRetentionMs() ? ownMs : Math.min(ownMs, msToFillTheLog());
         long remainingMs = Math.max(0, retentionMs - backlog.ageMs);
-        return view.isCompacted(backlog.topic) || remainingMs > Math.min(DAY_MS, retentionMs / 2)
+        return view.isCompacted(backlog.topic)
+                        || view.isNewGroup(backlog.group, backlog.topic)
+                        || remainingMs > Math.min(DAY_MS, retentionMs / 2)
                 ? Optional.empty()
                 : Optional.of(new Expiring(
                         backlog.group, backlog.topic, view.backlog(backlog.group, backlog.topic), remainingMs));
+    }
+
+    private synchronized long msToFillTheLog() {
+        Long fillMs =
+                logGrowth.msToGrowBy(settings.changedBy(view.changedSettings()).maxLogBytes());
+        return fillMs == null ? Long.MAX_VALUE : fillMs;
     }
 
     /** The log stops growing at its retention and at its size limit. */

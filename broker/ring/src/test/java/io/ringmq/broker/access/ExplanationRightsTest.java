@@ -87,6 +87,14 @@ class ExplanationRightsTest {
     }
 
     @Test
+    void aRefusedPatternIsNeverAdvisedAsARight() {
+        secured.grant("shop", "Allow Sub Group:cg");
+        secured.call(shop.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("*", 0, "*"))))
+                .response(ResponseCode.NO_PERMISSION);
+        assertThrows(ExplainException.class, () -> GroupExplainer.explain(as(SecuredRing.ROOT), "cg", false));
+    }
+
+    @Test
     void aMissingRightIsTheVerdictUntilItIsGranted() {
         secured.call(shop.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("orders", 0, "*"))))
                 .response(ResponseCode.NO_PERMISSION);

@@ -147,6 +147,14 @@ class LastHourTest {
     }
 
     @Test
+    void aConnectedGroupThatHasNeverCommittedIsBehind() {
+        send(1);
+        test.heartbeat(test.ring.connection, "c1", "g", "*");
+        test.ring.timer.advance(30_000);
+        assertEquals(List.of("g"), outlook().behind());
+    }
+
+    @Test
     void onlySteadyGrowthIsProjected() {
         Growth steady = new Growth();
         Growth once = new Growth();

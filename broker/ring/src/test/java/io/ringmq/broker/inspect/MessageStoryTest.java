@@ -3,17 +3,24 @@ package io.ringmq.broker.inspect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.ExplainException;
 import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.Rings;
 import io.ringmq.server.explain.Story;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +112,62 @@ class MessageStoryTest {
         test.ring.timer.advance(61_000);
         assertEquals(List.of(), new MessageExplainer(test.rings).pending("later", "id"));
         assertEquals(List.of("sent", "was-timed", "stored"), codes(storyOfFirstIn("later")));
+    }
+
+    @Test
+    void onlyTheSendThatHasFailedIsADeadLetter() {
+        test.ring
+                .send("t", "again", MessageProperties.encode(Map.of(PropertyNames.UNIQ_KEY, "m0")))
+                .response(ResponseCode.SUCCESS);
+        test.commit("g", "t", 0, 2);
+        test.sendBack("g", "t", -1);
+        assertEquals(List.of("g CONSUMED OFFSET 0 null"), groups());
+    }
+
+    @Test
+    void aRetryIsFoundBeforeItsCommitAndAmongManyOthers() {
+        test.commit("g", "t", 0, 0);
+        test.sendBack("g", "t", 18);
+        IntStream.range(0, 70).forEach(i -> test.sendBack("other", "t", 1));
+        assertEquals("g RETRYING KNOWN 1 null", groups().get(0));
+    }
+
+    @Test
+    void aDeadLetterThatIsPoppedAgainAfterAResetIsInFlight() {
+        test.commit("g", "t", 0, 1);
+        test.sendBack("g", "t", -1);
+        test.ring.propose(Records.resetOffsets(List.of(new OffsetCommit("g", "t", 0, 0))));
+        test.heartbeat(consumer, "c1", "g", "*");
+        test.pop(consumer, "g", 1, 60_000);
+        assertEquals(List.of("g IN_FLIGHT KNOWN 0 c1"), groups());
+    }
+
+    @Test
+    void thePositionInTheReceiptOfATimedMessageLeadsToItsDelivery() {
+        Command receipt = test.ring
+                .send(
+                        "t",
+                        "x",
+                        MessageProperties.encode(
+                                Map.of(PropertyNames.UNIQ_KEY, "id", PropertyNames.TIMER_DELAY_MS, "60000")))
+                .response(ResponseCode.SUCCESS);
+        long position =
+                MessageIds.decode(String.valueOf(receipt.fields().get("msgId"))).physicalOffset();
+        MessageExplainer explainer = new MessageExplainer(test.rings);
+        assertEquals(List.of("sent", "awaits-time"), codes(explainer.stored(InMemoryRings.RING, "t", position, "")));
+        test.ring.timer.advance(61_000);
+        assertEquals(
+                List.of("sent", "was-timed", "stored"), codes(explainer.stored(InMemoryRings.RING, "t", position, "")));
+    }
+
+    @Test
+    void aRingThatDoesNotRespondIsNotTakenForOneWithoutTheMessage() {
+        Rings failing = new InMemoryRings(request -> {
+            Reply reply = new Reply(consumer);
+            reply.reply(request.reply(ResponseCode.SYSTEM_BUSY, "busy"));
+            return reply;
+        });
+        assertThrows(ExplainException.class, () -> new MessageExplainer(failing).pending("t", "m0"));
     }
 
     @Test

@@ -67,6 +67,11 @@ public final class MessageCommand implements Callable<Integer> {
     @Option(names = "--group", paramLabel = "GROUP", description = "tell only what has become of it in this group")
     private String group = "";
 
+    @Option(
+            names = "--pending",
+            description = "with --json: add lines for timed messages and open transactions, without bodies")
+    private boolean pending;
+
     @Mixin
     private RingScope scope = new RingScope();
 
@@ -79,10 +84,13 @@ public final class MessageCommand implements Callable<Integer> {
         Function<Messages, List<StoredMessage>> search = search();
         scope.run(session, admin -> {
             List<StoredMessage> found = search.apply(admin.messages());
+            print(found, found.isEmpty() ? List.of() : stories(found));
+            // A key may also belong to later messages.
+            List<Story> waiting = found.isEmpty() || key != null ? pendingStories() : List.of();
+            printPending(waiting, found.isEmpty());
             if (found.isEmpty()) {
-                throw notFound(printPending());
+                throw notFound(!waiting.isEmpty());
             }
-            print(found, stories(found));
         });
         return 0;
     }
@@ -128,7 +136,7 @@ public final class MessageCommand implements Callable<Integer> {
     private List<Story> stories(List<StoredMessage> messages) throws IOException {
         try {
             return ClusterRings.run(session, scope.cluster(), null, "message", rings -> {
-                MessageExplainer explainer = new MessageExplainer(rings);
+                MessageExplainer explainer = new MessageExplainer(rings.only(scope.rings()));
                 return messages.stream()
                         .limit(MAX_STORIES)
                         .map(message -> explainer.stored(
@@ -146,31 +154,49 @@ public final class MessageCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints the stories of the matching messages that are not in their topic yet, and returns whether there are any. */
-    private boolean printPending() throws IOException {
+    /** Returns the stories of the matching messages that are not in their topic yet. They will be stored after any {@code --until} of the past. */
+    private List<Story> pendingStories() throws IOException {
         String inTopic = topic;
+        if (inTopic == null || (until != null && until.isBefore(session.clock().instant()))) {
+            return List.of();
+        }
         String search = key == null ? String.valueOf(id).strip() : key;
-        List<Story> stories = inTopic == null
-                ? List.of()
-                : ClusterRings.run(
-                        session,
-                        scope.cluster(),
-                        null,
-                        "message",
-                        rings -> new MessageExplainer(rings).pending(inTopic, search));
+        try {
+            return ClusterRings.run(
+                    session,
+                    scope.cluster(),
+                    null,
+                    "message",
+                    rings -> new MessageExplainer(rings.only(scope.rings())).pending(inTopic, search));
+        } catch (CliException e) {
+            session.output().note("Timed messages and open transactions were not searched: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** Lines without a body would break a pipe into {@code produce}, so JSON has them only on request. */
+    private void printPending(List<Story> stories, boolean isFirst) {
         Output output = session.output();
-        for (Story story : stories) {
+        if (output.isJson() && !pending && !stories.isEmpty()) {
+            output.note(
+                    "A matching message waits for its delivery time or its transaction; --pending prints its story.");
+            return;
+        }
+        for (int i = 0; i < stories.size(); i++) {
+            Story story = stories.get(i);
             if (output.isJson()) {
                 output.json(Map.of("story", Explanations.asJson(story)));
-            } else {
-                output.print(new Fields()
-                        .with("topic", story.topic())
-                        .with("ring", story.ring())
-                        .with("id", story.id()));
-                new Explanations(output).print(story);
+                continue;
             }
+            if (i > 0 || !isFirst) {
+                output.line("");
+            }
+            output.print(new Fields()
+                    .with("topic", story.topic())
+                    .with("ring", story.ring())
+                    .with("id", story.id()));
+            new Explanations(output).print(story);
         }
-        return !stories.isEmpty();
     }
 
     private CliException notFound(boolean isPending) {

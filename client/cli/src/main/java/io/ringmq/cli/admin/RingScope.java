@@ -42,6 +42,11 @@ final class RingScope {
         return cluster;
     }
 
+    /** Returns the rings of {@code --ring}, or none for all. */
+    List<String> rings() {
+        return rings;
+    }
+
     interface AdminTask {
         void run(Admin admin) throws IOException;
     }

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,6 +52,8 @@ public final class ClusterRings implements Rings, AutoCloseable {
     private final RemotingClient client;
     private final @Nullable String namedCluster;
     private @Nullable Map<String, BrokerData> rings;
+    private List<String> expected = List.of();
+    private List<String> selected = List.of();
 
     private ClusterRings(Session session, @Nullable String cluster, @Nullable Path keyFile) throws IOException {
         this.session = session;
@@ -103,12 +106,29 @@ public final class ClusterRings implements Rings, AutoCloseable {
 
     @Override
     public List<Ring> all() {
-        return listed().values().stream()
-                .map(ring -> new Ring(
-                        ring.brokerName(),
+        Map<String, Ring> all = new TreeMap<>();
+        expected.forEach(name -> all.put(name, new Ring(name, null, List.of())));
+        listed().forEach((name, ring) -> all.put(
+                name,
+                new Ring(
+                        name,
                         ring.brokerAddrs().get(0L),
-                        List.copyOf(new TreeSet<>(ring.brokerAddrs().values()))))
+                        List.copyOf(new TreeSet<>(ring.brokerAddrs().values())))));
+        return all.values().stream()
+                .filter(ring -> selected.isEmpty() || selected.contains(ring.name()))
                 .toList();
+    }
+
+    /** Leaves out the other rings, unless no name is given. */
+    public ClusterRings only(List<String> names) {
+        selected = names;
+        return this;
+    }
+
+    /** Adds rings that count as down unless a nameserver lists them. */
+    ClusterRings including(List<String> names) {
+        expected = names;
+        return this;
     }
 
     private Map<String, BrokerData> listed() {

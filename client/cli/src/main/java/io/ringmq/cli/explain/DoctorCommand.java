@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  ringmq doctor",
-            "  ringmq doctor --quiet --ignore no-one-address",
+            "  ringmq doctor --quiet --expect ring-0 --ignore no-one-address",
             "  ringmq doctor --bundle report.zip"
         })
 public final class DoctorCommand implements Callable<Integer> {
@@ -44,6 +44,13 @@ public final class DoctorCommand implements Callable<Integer> {
             split = ",",
             description = "leave out the findings with these codes")
     private List<String> ignored = List.of();
+
+    @Option(
+            names = "--expect",
+            paramLabel = "RING",
+            split = ",",
+            description = "rings that must exist; nameservers forget one that is down")
+    private List<String> expected = List.of();
 
     @Option(names = "--quiet", description = "print only the findings that need attention, as a cron job should")
     private boolean quiet;
@@ -69,7 +76,7 @@ public final class DoctorCommand implements Callable<Integer> {
         validate();
         ByteArrayOutputStream zip = new ByteArrayOutputStream();
         Checkup checkup = cluster.run(session, keyFile, "cluster", rings -> {
-            Doctor doctor = new Doctor(rings, rings.statuses(), session.clock());
+            Doctor doctor = new Doctor(rings.including(expected), rings.statuses(), session.clock());
             if (bundle != null) {
                 zip.writeBytes(doctor.bundle());
             }
@@ -111,10 +118,10 @@ public final class DoctorCommand implements Callable<Integer> {
         long urgent =
                 checkup.findings().stream().filter(Finding::needsAttention).count();
         if (urgent > 0 || !quiet) {
-            output.line(
-                    urgent == 0
+            output.line("Checked " + String.join(", ", checkup.rings()) + ". "
+                    + (urgent == 0
                             ? "Nothing needs attention."
-                            : urgent == 1 ? "1 finding needs attention." : urgent + " findings need attention.");
+                            : urgent == 1 ? "1 finding needs attention." : urgent + " findings need attention."));
         }
         checkup.findings().stream()
                 .filter(finding -> finding.needsAttention() || !quiet)

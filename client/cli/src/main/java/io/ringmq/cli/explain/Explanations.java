@@ -105,7 +105,7 @@ public final class Explanations {
         section(events);
         section(groups);
         if (story.groups().isEmpty() && !story.pending()) {
-            output.note("No group that you may see consumes this message.");
+            output.note("No group that you have asked for, and may see, consumes this topic.");
         } else if (story.groups().size() < story.totalGroups()) {
             output.note("These are " + story.groups().size() + " of " + story.totalGroups()
                     + " groups; name another with --group.");

@@ -67,8 +67,7 @@ public final class Doctor {
         readOutlooks();
         drafts.addAll(OutlookChecks.of(outlooks));
         if (statuses == null) {
-            drafts.add(notChecked(
-                    "replicas, backups, certificates, zones and releases, which need the admin key (--key-file)"));
+            drafts.add(Cause.KEY_MISSING.with());
         } else {
             statuses.forEach(ring -> drafts.addAll(StatusChecks.of(ring, clock.instant())));
         }
@@ -100,8 +99,15 @@ public final class Doctor {
         all.stream()
                 .filter(ring ->
                         outlooks.stream().noneMatch(timed -> timed.ring.equals(ring.name()) && timed.outlook.leads()))
-                .forEach(ring ->
-                        drafts.add(notChecked("the groups of " + ring.name() + ", whose leader has not responded")));
+                .forEach(ring -> drafts.add(withoutLeader(ring, replies)));
+    }
+
+    private static Draft withoutLeader(Ring ring, List<TimedReply> replies) {
+        if (replies.stream().anyMatch(timed -> timed.reply.ring().equals(ring.name()) && timed.reply.isUnsupported())) {
+            return Cause.RING_TOO_OLD.with("ring", ring.name());
+        }
+        return Cause.RING_UNAVAILABLE.with(
+                "ring", ring.name(), "detail", ring.replicas().isEmpty() ? Replies.ALL_DOWN : "no leader is known");
     }
 
     private CompletableFuture<TimedReply> requestOutlook(String ring, String address) {
@@ -142,29 +148,29 @@ public final class Doctor {
     }
 
     public Checkup checkup() {
-        Stream<Finding> ofGroups = explanations.stream()
-                .flatMap(explanation -> explanation.findings().stream()
-                        .filter(Doctor::concernsGroup)
-                        .limit(1))
-                .map(Doctor::leadingToExplanation);
-        return Checkup.of(Stream.concat(
-                drafts.stream().sorted(Comparator.comparing(Draft::cause)).map(Draft::toFinding), ofGroups));
+        Stream<Finding> ofGroups =
+                explanations.stream().flatMap(Doctor::firstOfEachCause).map(Doctor::withCommand);
+        return Checkup.of(
+                all.stream().map(Ring::name).toList(),
+                Stream.concat(
+                        drafts.stream()
+                                .sorted(Comparator.comparing(Draft::cause))
+                                .map(Draft::toFinding),
+                        ofGroups));
     }
 
-    private static boolean concernsGroup(Finding finding) {
-        return finding.needsAttention()
-                && !Set.of(Cause.RING_UNAVAILABLE.code(), Cause.RING_TOO_OLD.code())
-                        .contains(finding.text().code());
+    private static Stream<Finding> firstOfEachCause(Explanation explanation) {
+        Set<String> reported = new HashSet<>(Set.of(Cause.RING_UNAVAILABLE.code(), Cause.RING_TOO_OLD.code()));
+        return explanation.findings().stream()
+                .filter(finding ->
+                        finding.needsAttention() && reported.add(finding.text().code()));
     }
 
-    private static Finding leadingToExplanation(Finding finding) {
-        return new Finding(
-                finding.severity(),
-                finding.text(),
-                finding.cure(),
-                "ringmq group explain " + Cause.shellWord(String.valueOf(finding.group())),
-                finding.group(),
-                null);
+    private static Finding withCommand(Finding finding) {
+        String command = "ringmq group explain " + Cause.shellWord(String.valueOf(finding.group()));
+        return finding.command() != null
+                ? finding
+                : new Finding(finding.severity(), finding.text(), finding.cure(), command, finding.group(), null);
     }
 
     /** Returns a ZIP file with the findings and their evidence. It has names and addresses, but no secret and no message body. */

@@ -206,9 +206,16 @@ class DoctorTest {
     @Test
     void whatCouldNotBeCheckedIsNotHealthyUnlessItIsIgnored() {
         assertFalse(doctor(false).checkup().healthy());
-        assertTrue(doctor(false).checkup().ignoring(Set.of("not-checked")).healthy());
+        assertTrue(doctor(false).checkup().ignoring(Set.of("key-missing")).healthy());
         nodes.get(1).responseCode = ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
         assertFinds("not-checked");
+    }
+
+    @Test
+    void anOutageIsFoundWithoutTheAdminKey() {
+        nodes.get(0).responseCode = ResponseCode.SERVICE_NOT_AVAILABLE;
+        Checkup checkup = doctor(false).checkup().ignoring(Set.of("key-missing", "not-checked"));
+        assertEquals("ring-unavailable", checkup.findings().get(0).text().code());
     }
 
     @Test
