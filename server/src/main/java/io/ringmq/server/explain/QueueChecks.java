@@ -32,6 +32,7 @@ final class QueueChecks {
     private static final long DEPARTED_MS = 5_000;
 
     private static final int FAILED_DELIVERIES = 2;
+    private static final int DRAIN_FACTOR = 2;
     private static final int MIN_HOT_LAG = 20;
     private static final double HOT_SHARE = 0.75;
     private static final int HOT_FACTOR = 3;
@@ -43,12 +44,24 @@ final class QueueChecks {
 
     private QueueChecks(GroupEvidence evidence) {
         this.evidence = evidence;
+        Set<String> behindTopics = evidence.queues().stream()
+                .filter(Queue::isBehind)
+                .map(queue -> queue.topic().name())
+                .collect(Collectors.toSet());
         for (Queue queue : evidence.queues()) {
             String client = evidence.clientOf(queue);
-            if (client != null && queue.isBehind() && queue.facts().stillMs() < BEHIND_MS) {
+            if (client != null && queue.facts().stillMs() < BEHIND_MS && hadBacklog(queue, behindTopics)) {
                 slowClients.add(client);
             }
         }
+    }
+
+    /** A queue that was emptied in one turn is no longer behind, but then its topic is consumed faster than it is fed. */
+    private static boolean hadBacklog(Queue queue, Set<String> behindTopics) {
+        return queue.isBehind()
+                || (behindTopics.contains(queue.topic().name())
+                        && queue.topic().outPerSecond()
+                                > DRAIN_FACTOR * queue.topic().inPerSecond());
     }
 
     /** Returns the findings, those of the oldest messages first. */
