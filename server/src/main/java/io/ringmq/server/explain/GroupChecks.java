@@ -230,7 +230,7 @@ final class GroupChecks {
     /** Members share each topic's queues in the same order, so the last members get nothing unless some topic has enough. */
     private void idleMembers() {
         int members = evidence.members().size();
-        if (evidence.topics().anyMatch(TopicFacts::pops)) {
+        if (evidence.pops()) {
             return;
         }
         evidence

@@ -10,11 +10,9 @@ import io.ringmq.server.explain.GroupFacts.TopicFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -34,7 +32,6 @@ final class GroupEvidence {
     private final Map<String, Progress> progress = new TreeMap<>();
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, String> idByAddress = new HashMap<>();
-    private final Set<String> memberAddresses = new HashSet<>();
     private final Map<String, List<Reader>> readers = new HashMap<>();
     private final List<Queue> queues = new ArrayList<>();
 
@@ -90,14 +87,14 @@ final class GroupEvidence {
     private void addClients(GroupFacts facts) {
         for (Reader reader : facts.readers()) {
             readers.computeIfAbsent(reader.address(), any -> new ArrayList<>()).add(reader);
-            if (reader.id() != null) {
-                idByAddress.put(reader.address(), reader.id());
+            String id = reader.id() == null ? reader.member() : reader.id();
+            if (id != null) {
+                idByAddress.put(reader.address(), id);
             }
         }
         for (Member member : facts.members()) {
             // A replica that has restarted learns of old members anew.
             members.merge(member.id(), member, (one, other) -> one.joinedMs() >= other.joinedMs() ? one : other);
-            memberAddresses.add(member.address());
             idByAddress.put(member.address(), member.id());
             if (member.formerAddress() != null) {
                 idByAddress.putIfAbsent(member.formerAddress(), member.id());
@@ -159,6 +156,10 @@ final class GroupEvidence {
         return progress.values().stream().anyMatch(Progress::broadcasts);
     }
 
+    boolean pops() {
+        return topics().anyMatch(TopicFacts::pops);
+    }
+
     long lag() {
         return topics().mapToLong(TopicFacts::lag).sum();
     }
@@ -196,10 +197,13 @@ final class GroupEvidence {
         return replicas.stream().allMatch(replica -> replica.facts.allMembers());
     }
 
-    /** Returns whether a connection has ended. One that came through another node counts as ended once it is silent. */
+    /**
+     * Returns whether a connection has ended, and its client is no member on another one. A connection that came through
+     * another node counts as ended once it is silent.
+     */
     boolean hasLeft(String address) {
         List<Reader> seen = readers.getOrDefault(address, List.of());
-        return !memberAddresses.contains(address)
+        return member(idByAddress.get(address)) == null
                 && knowsAllMembers()
                 && seen.stream()
                         .noneMatch(reader -> reader.open() == null ? reader.lastMs() < ACTIVE_MS : reader.open());

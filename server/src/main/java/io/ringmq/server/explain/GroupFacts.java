@@ -48,18 +48,20 @@ public record GroupFacts(
      *
      * @param id the client id, if the requests name one
      * @param open null if another node has the connection
+     * @param member the client id, if only the connection's heartbeats name one
      */
     public record Reader(
             String address,
             @Nullable String id,
             long firstMs,
             long lastMs,
-            @Nullable Boolean open) {}
+            @Nullable Boolean open,
+            @Nullable String member) {}
 
     /**
      * The last read of a queue.
      *
-     * @param sinceMs the time for which this connection has been reading the queue
+     * @param sinceMs the time for which this client has been reading the queue
      */
     public record QueueRead(String topic, int queue, String address, long lastMs, long sinceMs) {}
 
@@ -106,6 +108,7 @@ public record GroupFacts(
      * A topic that the group subscribes to or has offsets in.
      *
      * @param queues the number of read queues; null if this ring lacks the topic
+     * @param subscribed also true while the members have not reported their subscriptions
      * @param started whether the group has a position in it
      * @param inPerSecond the recent rate of sends; measured only if the group is behind
      * @param delivered whether this leader has delivered any of its messages to the group

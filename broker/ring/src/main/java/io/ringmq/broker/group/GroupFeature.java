@@ -79,8 +79,12 @@ public final class GroupFeature implements Feature {
         this.replicas = replicas;
         GroupCreation creation = new GroupCreation(ring.proposals(), view, ring.topics());
         this.exchange = replicas == null ? null : new ConsumerExchange(membership, replicas, creation, runtime);
-        this.heartbeats =
-                new Heartbeats(membership, creation, commits, exchange == null ? Runnable::run : exchange::announce);
+        this.heartbeats = new Heartbeats(
+                membership,
+                creation,
+                commits,
+                ring.traffic().consumers(),
+                exchange == null ? Runnable::run : exchange::announce);
     }
 
     /** Returns the operation by which a client joins its groups on this node, or stays in them. */

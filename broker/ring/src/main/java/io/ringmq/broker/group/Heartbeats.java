@@ -5,6 +5,7 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.offset.OffsetCommits;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ public final class Heartbeats {
     private final GroupMembers membership;
     private final GroupCreation creation;
     private final OffsetCommits commits;
+    private final ConsumerActivity activity;
     private final Consumer<Runnable> whenShared;
 
     public record Heartbeat(ClientInfo client, List<String> producerGroups, List<ConsumerGroup> consumerGroups) {}
@@ -47,10 +49,16 @@ public final class Heartbeats {
      *
      * @param whenShared runs a task once every replica would list the same members as this one
      */
-    Heartbeats(GroupMembers membership, GroupCreation creation, OffsetCommits commits, Consumer<Runnable> whenShared) {
+    Heartbeats(
+            GroupMembers membership,
+            GroupCreation creation,
+            OffsetCommits commits,
+            ConsumerActivity activity,
+            Consumer<Runnable> whenShared) {
         this.membership = membership;
         this.creation = creation;
         this.commits = commits;
+        this.activity = activity;
         this.whenShared = whenShared;
     }
 
@@ -67,6 +75,9 @@ public final class Heartbeats {
             accepted = new Accepted(membership.recordHeartbeat(call, heartbeat, joined::add));
         } finally {
             overBudget = creation.ensure(call.caller(), joined);
+        }
+        if (!heartbeat.consumerGroups().isEmpty()) {
+            activity.identifies(call, heartbeat.client().id());
         }
         if (overBudget != null) {
             throw new RefusedException(Reason.OVER_BUDGET, overBudget);

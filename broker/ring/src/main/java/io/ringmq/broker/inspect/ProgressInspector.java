@@ -215,7 +215,12 @@ final class ProgressInspector {
                 name,
                 config == null ? null : config.readQueues(),
                 config == null || config.readable(),
-                subscription != null,
+                subscription != null
+                        || (profile == null
+                                && !sources.membership()
+                                        .consumers()
+                                        .members(group)
+                                        .isEmpty()),
                 pops(name),
                 !view.isNewGroup(group, name),
                 lag,

@@ -43,6 +43,7 @@ public final class ConsumerActivity {
     private final BoundedEntries<Key, Reads> queues;
     private final BoundedEntries<Key, Receivers> receivers;
     private final BoundedEntries<String, Client> clients;
+    private final BoundedEntries<String, Identity> identities;
     private final BoundedEntries<DenialKey, Refused> denials;
 
     private record Key(String group, String topic, int queueId) {
@@ -58,9 +59,11 @@ public final class ConsumerActivity {
     private record DenialKey(String group, String user, String address, Right right) {}
 
     /** The fields are not updated together, which at worst mixes two readers for a moment. */
-    private static final class Reads extends BoundedEntries.Entry {
+    private final class Reads extends BoundedEntries.Entry {
         volatile @Nullable String address;
         volatile long sinceMs;
+        volatile @Nullable String formerAddress;
+        volatile long formerSinceMs;
         volatile long readMs;
         volatile long offset;
         volatile long progressMs = Long.MIN_VALUE;
@@ -71,11 +74,19 @@ public final class ConsumerActivity {
 
         void readBy(String reader, long nowMs) {
             if (!reader.equals(address)) {
+                formerSinceMs = clientSinceMs();
+                formerAddress = address;
                 sinceMs = nowMs;
                 offset = 0;
                 address = reader;
             }
             readMs = nowMs;
+        }
+
+        /** A client that reconnects goes on with the same messages. Its new connection may read before its heartbeat. */
+        long clientSinceMs() {
+            String former = memberAt(formerAddress);
+            return former != null && former.equals(memberAt(address)) ? formerSinceMs : sinceMs;
         }
     }
 
@@ -121,6 +132,16 @@ public final class ConsumerActivity {
         }
     }
 
+    /** The client id in the heartbeats of a connection. It outlives the connection. */
+    private static final class Identity extends BoundedEntries.Entry {
+        final String id;
+
+        Identity(String id, long nowMs) {
+            super(ENTRY_BYTES + 2 * id.length(), nowMs);
+            this.id = id;
+        }
+    }
+
     private static final class Refused extends BoundedEntries.Entry {
         final BooleanSupplier persists;
 
@@ -139,9 +160,23 @@ public final class ConsumerActivity {
     ConsumerActivity(Clock clock, LongSupplier maxBytes) {
         this.clock = clock;
         queues = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 50);
-        receivers = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 30);
-        clients = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 17);
+        receivers = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 25);
+        clients = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 12);
+        identities = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 10);
         denials = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
+    }
+
+    /** Records a consumer's heartbeat, which names the client of a connection whose other requests do not. */
+    public void identifies(Call call, String clientId) {
+        if (call.client().clientId() == null && clientId.length() <= MAX_ID_CHARS) {
+            long nowMs = clock.millis();
+            identities.add(ClientWorkers.originOf(call).connection(), new Identity(clientId, nowMs)).lastMs = nowMs;
+        }
+    }
+
+    private @Nullable String memberAt(@Nullable String address) {
+        Identity identity = address == null ? null : identities.get(address);
+        return identity == null ? null : identity.id;
     }
 
     /** Records a valid pull, whose consumer has received the messages before its offset. */
@@ -255,7 +290,8 @@ public final class ConsumerActivity {
         queues.forEach((key, reads) -> {
             String address = reads.address;
             if (address != null && key.group.equals(group)) {
-                found.add(new QueueRead(key.topic, key.queueId, address, nowMs - reads.readMs, nowMs - reads.sinceMs));
+                found.add(new QueueRead(
+                        key.topic, key.queueId, address, nowMs - reads.readMs, nowMs - reads.clientSinceMs()));
             }
         });
         return found;
@@ -267,7 +303,13 @@ public final class ConsumerActivity {
         long nowMs = clock.millis();
         return client == null
                 ? null
-                : new Reader(address, client.id, nowMs - client.firstMs, nowMs - client.lastMs, client.open);
+                : new Reader(
+                        address,
+                        client.id,
+                        nowMs - client.firstMs,
+                        nowMs - client.lastMs,
+                        client.open,
+                        memberAt(address));
     }
 
     /** Returns the connection that has popped a message, or null if that is unknown. */
@@ -326,6 +368,6 @@ public final class ConsumerActivity {
     }
 
     long heapBytes() {
-        return queues.bytes() + receivers.bytes() + clients.bytes() + denials.bytes();
+        return queues.bytes() + receivers.bytes() + clients.bytes() + identities.bytes() + denials.bytes();
     }
 }
