@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class GroupExplainer {
     private static final int MAX_FINDINGS_PER_CAUSE = 3;
     private static final long BETWEEN_DUMPS_MS = 400;
+    private static final long ELECTION_POLL_MS = 500;
+    private static final int MAX_ELECTION_POLLS = 12;
 
     private final Rings rings;
     private final List<Ring> all;
@@ -69,18 +71,36 @@ public final class GroupExplainer {
     /**
      * Explains a group. Blocks for a few seconds at most.
      *
-     * @param askClients whether to ask suspected Java clients for their threads
+     * @param thorough whether to wait for an election to end, and to ask suspected Java clients for their threads
      * @throws ExplainException if there is no such group, the user may not see it, or no replica responds
      */
-    public static Explanation explain(Rings rings, String group, boolean askClients) {
-        GroupExplainer explainer = new GroupExplainer(rings, group);
+    public static Explanation explain(Rings rings, String group, boolean thorough) {
+        GroupExplainer explainer = gather(rings, group, thorough ? MAX_ELECTION_POLLS : 0);
         List<Draft> drafts = explainer.drafts();
-        return explainer.explanation(drafts.stream().map(draft -> explainer.refine(draft, askClients)).toList().stream()
+        return explainer.explanation(drafts.stream().map(draft -> explainer.refine(draft, thorough)).toList().stream()
                 .map(CompletableFuture::join)
                 .sorted(Comparator.comparing(Draft::cause))
                 .map(Draft::toFinding)
                 .distinct()
                 .toList());
+    }
+
+    private static GroupExplainer gather(Rings rings, String group, int maxPolls) {
+        GroupExplainer explainer = new GroupExplainer(rings, group);
+        for (int poll = 0; poll < maxPolls && explainer.all.stream().anyMatch(explainer::isElecting); poll++) {
+            rings.pause(ELECTION_POLL_MS).join();
+            explainer = new GroupExplainer(rings, group);
+        }
+        return explainer;
+    }
+
+    /** Several replicas that respond without a leader are about to elect one. */
+    private boolean isElecting(Ring ring) {
+        return !evidence.progress().containsKey(ring.name())
+                && replies.succeeded()
+                                .filter(reply -> reply.ring().equals(ring.name()))
+                                .count()
+                        > 1;
     }
 
     private List<Draft> drafts() {
@@ -205,7 +225,7 @@ public final class GroupExplainer {
                                 reply.succeeded()
                                         ? RunningInfoBody.decode(reply.body()).threads()
                                         : null)
-                        .map(dump -> ListenerStacks.of(dump, group, client));
+                        .map(dump -> ListenerStacks.of(dump, group, client, evidence.pops()));
             } catch (MalformedBodyException unknownFormat) {
                 return Optional.empty();
             }

@@ -21,14 +21,21 @@ final class ListenerStacks {
                     + "|client\\.java\\.impl\\.consumer\\.ConsumeTask\\.call"
                     + "|io\\.ringmq\\.client\\.consumer\\.");
 
+    /** The threads of a stock consumer that pops do not name their group. */
+    private static final String POP_CALLER = "client.impl.consumer.ConsumeMessagePop";
+
     /** Stock clients name the group in the names of their threads since 4.9.3, and gRPC clients their own index. */
     private static final Pattern OWNER =
             Pattern.compile("ConsumeMessageThread_(.+)_\\d+|RocketmqMessageConsumption-(\\d+)-\\d+");
 
     private ListenerStacks() {}
 
-    /** Returns the frames of each thread that is inside a listener of the group, innermost first, by thread name. */
-    static Map<String, List<String>> of(String dump, String group, String clientId) {
+    /**
+     * Returns the frames of each thread that is inside a listener of the group, innermost first, by thread name.
+     *
+     * @param pops whether the group pops any of its topics
+     */
+    static Map<String, List<String>> of(String dump, String group, String clientId, boolean pops) {
         Map<String, List<String>> busy = new TreeMap<>();
         for (String block : dump.split("\\R\\s*\\R", -1)) {
             List<String> lines = block.strip().lines().toList();
@@ -40,6 +47,7 @@ final class ListenerStacks {
                     .toList();
             if (own.size() < frames.size()
                     && own.stream().anyMatch(ListenerStacks::isApplication)
+                    && (pops || !frames.get(own.size()).contains(POP_CALLER))
                     && belongsTo(name, group, clientId)) {
                 busy.put(name, own);
             }
