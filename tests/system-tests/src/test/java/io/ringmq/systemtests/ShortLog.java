@@ -2,6 +2,7 @@ package io.ringmq.systemtests;
 
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
+import io.ringmq.client.producer.ProducerBuilder;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.remoting.message.MessageIds;
@@ -28,12 +29,14 @@ final class ShortLog {
 
     /** Returns when the three first nodes have deleted all that was written before. */
     static void lose(LocalCluster cluster) {
+        lose(cluster, Producer.builder().nameservers(cluster.spec().namesrvAddress()));
+    }
+
+    /** @param sender a builder that has what the cluster requires of its clients */
+    static void lose(LocalCluster cluster, ProducerBuilder sender) {
         cluster.createTopic("filler", 1);
-        try (Producer producer = Producer.builder()
-                .nameservers(cluster.spec().namesrvAddress())
-                .timeout(TIMEOUT)
-                .compressFrom(Integer.MAX_VALUE)
-                .build()) {
+        try (Producer producer =
+                sender.timeout(TIMEOUT).compressFrom(Integer.MAX_VALUE).build()) {
             Message filler = Message.of("filler", new byte[1 << 20]);
             long end =
                     MessageIds.decode(producer.send(filler).offsetMessageId()).physicalOffset();
