@@ -3,9 +3,12 @@ package io.ringmq.systemtests;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +27,7 @@ final class ExpectedVerdicts {
         final String cause;
         final Predicate<JsonNode> details;
         final List<String> verdicts = new ArrayList<>();
+        final Set<String> forbidden = new HashSet<>();
         String lastExplanation = "";
         boolean isMet;
 
@@ -60,6 +64,11 @@ final class ExpectedVerdicts {
         byGroup.put(group, new Expectation(cause, details));
     }
 
+    /** Names a verdict that a group must not get on the way to the expected one. */
+    void forbid(String group, String cause) {
+        Objects.requireNonNull(byGroup.get(group)).forbidden.add(cause);
+    }
+
     /** Polls until each group has had its verdict, and returns the descriptions of those that have not. */
     List<String> await(Duration within) {
         ExecutorService queries = Executors.newFixedThreadPool(CONCURRENT_QUERIES);
@@ -71,6 +80,9 @@ final class ExpectedVerdicts {
         List<String> mismatches = new ArrayList<>();
         byGroup.forEach((group, expected) -> {
             System.out.println(group + ": " + String.join(" > ", expected.verdicts));
+            if (expected.verdicts.stream().anyMatch(expected.forbidden::contains)) {
+                mismatches.add(group + " should never be " + expected.forbidden + ", but was " + expected.verdicts);
+            }
             if (!expected.isMet) {
                 mismatches.add(group + " should be " + expected.cause + ", but is " + expected.lastExplanation);
             }

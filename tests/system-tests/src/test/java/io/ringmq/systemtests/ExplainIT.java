@@ -48,9 +48,7 @@ class ExplainIT {
             healthy.leave("first");
             startWideGroup(stage, healthy.stockProgram());
             stage.cluster().await().pause(AFTER_LEAVING);
-            ExpectedVerdicts wide = new ExpectedVerdicts(stage);
-            wide.expect(WIDE, "catches-up", explanation -> queuesWithClient(explanation) == WIDE_QUEUES);
-            report(wide.await(VERDICT_TIMEOUT));
+            awaitWideGroup(stage);
             explainWideGroup(stage);
             healthy.stockProgram().stop(WIDE, WIDE);
             healthy.killLeader(AFTER_FAILOVER);
@@ -70,6 +68,13 @@ class ExplainIT {
         stage.fill(WIDE, 3 * WIDE_QUEUES);
         stock.start(WIDE, WIDE, "concurrent", "threads", 1, "work-ms", 100);
         stock.awaitCommands();
+    }
+
+    private void awaitWideGroup(ExplainStage stage) {
+        ExpectedVerdicts verdicts = new ExpectedVerdicts(stage);
+        verdicts.expect(WIDE, "catches-up", explanation -> queuesWithClient(explanation) == WIDE_QUEUES);
+        verdicts.forbid(WIDE, "listener-hangs");
+        report(verdicts.await(VERDICT_TIMEOUT));
     }
 
     private static long queuesWithClient(JsonNode explanation) {

@@ -246,6 +246,8 @@ final class TroubledGroups implements AutoCloseable {
         List.of("gone", "off", "revoked").forEach(name -> client.program.awaitEvent("consuming", client.group(name)));
         client.program.stop(client.group("gone"), "a");
         verdicts.expect(client.group("gone"), "no-consumer");
+        // The stock client keeps its connection for its other groups.
+        verdicts.forbid(client.group("gone"), "unfinished-message");
 
         stage.admin().groups().create(client.group("off"));
         stage.shell().ok("group change " + client.group("off") + " --disable");

@@ -104,6 +104,7 @@ public final class Heartbeats {
         }
         commits.beforeLeaving(() -> {
             membership.consumerLeft(call, group, request.client());
+            activity.leaves(call, group);
             whenShared.accept(() -> outcome.done(new Accepted(null)));
         });
     }

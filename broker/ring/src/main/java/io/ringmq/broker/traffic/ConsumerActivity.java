@@ -44,6 +44,7 @@ public final class ConsumerActivity {
     private final BoundedEntries<Key, Receivers> receivers;
     private final BoundedEntries<String, Client> clients;
     private final BoundedEntries<String, Identity> identities;
+    private final BoundedEntries<GroupConnection, Departure> departures;
     private final BoundedEntries<DenialKey, Refused> denials;
 
     private record Key(String group, String topic, int queueId) {
@@ -55,6 +56,8 @@ public final class ConsumerActivity {
             return ENTRY_BYTES + group.length() + topic.length();
         }
     }
+
+    private record GroupConnection(String group, String address) {}
 
     private record DenialKey(String group, String user, String address, Right right) {}
 
@@ -142,6 +145,13 @@ public final class ConsumerActivity {
         }
     }
 
+    /** An unregistration, at the time of the entry's last use. */
+    private static final class Departure extends BoundedEntries.Entry {
+        Departure(String group, long nowMs) {
+            super(ENTRY_BYTES + 2 * group.length(), nowMs);
+        }
+    }
+
     private static final class Refused extends BoundedEntries.Entry {
         final BooleanSupplier persists;
 
@@ -162,7 +172,8 @@ public final class ConsumerActivity {
         queues = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 50);
         receivers = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 25);
         clients = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 12);
-        identities = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 10);
+        identities = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 7);
+        departures = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
         denials = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
     }
 
@@ -172,6 +183,21 @@ public final class ConsumerActivity {
             long nowMs = clock.millis();
             identities.add(ClientWorkers.originOf(call).connection(), new Identity(clientId, nowMs)).lastMs = nowMs;
         }
+    }
+
+    /** Records that a consumer has unregistered. Its connection may stay open for the client's other groups. */
+    public void leaves(Call call, String group) {
+        if (group.length() <= MAX_ID_CHARS) {
+            long nowMs = clock.millis();
+            GroupConnection key =
+                    new GroupConnection(group, ClientWorkers.originOf(call).connection());
+            departures.add(key, new Departure(group, nowMs)).lastMs = nowMs;
+        }
+    }
+
+    private boolean hasLeftSince(String group, String address, long timeMs) {
+        Departure departure = departures.get(new GroupConnection(group, address));
+        return departure != null && departure.lastMs >= timeMs;
     }
 
     private @Nullable String memberAt(@Nullable String address) {
@@ -283,13 +309,13 @@ public final class ConsumerActivity {
         receivers.removeIf(isDeleted);
     }
 
-    /** Returns the last read of each queue of a group. */
+    /** Returns the last read of each queue of a group, unless its consumer has unregistered since. */
     public List<QueueRead> reads(String group) {
         long nowMs = clock.millis();
         List<QueueRead> found = new ArrayList<>();
         queues.forEach((key, reads) -> {
             String address = reads.address;
-            if (address != null && key.group.equals(group)) {
+            if (address != null && key.group.equals(group) && !hasLeftSince(group, address, reads.readMs)) {
                 found.add(new QueueRead(
                         key.topic, key.queueId, address, nowMs - reads.readMs, nowMs - reads.clientSinceMs()));
             }
@@ -368,6 +394,11 @@ public final class ConsumerActivity {
     }
 
     long heapBytes() {
-        return queues.bytes() + receivers.bytes() + clients.bytes() + identities.bytes() + denials.bytes();
+        return queues.bytes()
+                + receivers.bytes()
+                + clients.bytes()
+                + identities.bytes()
+                + departures.bytes()
+                + denials.bytes();
     }
 }
