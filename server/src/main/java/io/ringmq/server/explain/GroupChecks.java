@@ -3,6 +3,7 @@ package io.ringmq.server.explain;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.GroupEvidence.Queue;
 import io.ringmq.server.explain.GroupEvidence.Replica;
+import io.ringmq.server.explain.GroupFacts.Denial;
 import io.ringmq.server.explain.GroupFacts.Progress;
 import io.ringmq.server.explain.GroupFacts.Reader;
 import io.ringmq.server.explain.GroupFacts.Retries;
@@ -91,15 +92,24 @@ final class GroupChecks {
         boolean hasConsumers = evidence.hasConsumers();
         evidence.collect(GroupFacts::denials)
                 .filter(denial -> !hasConsumers || denial.lastMs() < DENIAL_MS)
-                .forEach(denial -> found.add(Cause.MISSING_RIGHT.with(
-                        "user",
-                        denial.user(),
-                        "address",
-                        denial.address(),
-                        "action",
-                        denial.action(),
-                        "resource",
-                        denial.resource())));
+                .forEach(
+                        denial -> found.add((hasConsumers && denial.resource().startsWith("Group:") && !isMember(denial)
+                                        ? Cause.REFUSED_USER
+                                        : Cause.MISSING_RIGHT)
+                                .with(
+                                        "user",
+                                        denial.user(),
+                                        "address",
+                                        denial.address(),
+                                        "action",
+                                        denial.action(),
+                                        "resource",
+                                        denial.resource())));
+    }
+
+    /** Any user can ask to consume as any group, which must not displace the verdict on its members. */
+    private boolean isMember(Denial denial) {
+        return evidence.members().stream().anyMatch(member -> denial.user().equals(member.user()));
     }
 
     /** A new leader that has not heard from a group yet cannot tell whether its consumers are gone, or on their way. */
@@ -264,6 +274,11 @@ final class GroupChecks {
         evidence.collect(GroupFacts::quotas)
                 .forEach(quota -> found.add(Cause.QUOTA_REACHED.with(
                         "kind", quota.kind(), "name", quota.name(), "rate", quota.rate(), "limit", quota.limit())));
+        evidence.progress().forEach((ring, progress) -> {
+            if (progress.overflowing()) {
+                found.add(Cause.TOO_MANY_QUEUES.with("ring", ring));
+            }
+        });
         double in = behind.stream().mapToDouble(TopicFacts::inPerSecond).sum();
         double out = behind.stream().mapToDouble(TopicFacts::outPerSecond).sum();
         long lag = behind.stream().mapToLong(TopicFacts::lag).sum();

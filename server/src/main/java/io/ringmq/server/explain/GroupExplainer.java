@@ -111,6 +111,11 @@ public final class GroupExplainer {
         }
         drafts.addAll(GroupChecks.of(evidence));
         drafts.addAll(QueueChecks.of(evidence));
+        // The rates say nothing about the future of a group that something holds up.
+        if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.UNREAD_QUEUE) <= 0)) {
+            drafts.removeIf(
+                    draft -> EnumSet.of(Cause.FALLS_BEHIND, Cause.CATCHES_UP).contains(draft.cause()));
+        }
         // The silent rings may have the topic, its other queues, or the backlog.
         drafts.removeIf(draft -> !isComplete
                 && EnumSet.of(Cause.MISSING_TOPIC, Cause.IDLE_MEMBERS, Cause.IDLE_GROUP)

@@ -126,14 +126,30 @@ public final class Authorizer implements TopicRights {
         Right lacking = denied.lacking();
         String user = caller.user();
         ConsumerActivity consumers = activity;
-        if (refusal != null && lacking != null && user != null && consumers != null && isConsuming(lacking)) {
+        if (refusal == null || lacking == null || user == null || consumers == null) {
+            return refusal;
+        }
+        String address = caller.address();
+        if (lacking.actions().containsAll(List.of(Action.PUB, Action.SUB))) {
+            // A gRPC consumer fails at the query for its route, which names no group.
+            Right needed = new Right(lacking.type(), lacking.name(), List.of(Action.SUB));
+            if (isConsuming(needed)) {
+                consumers.denied(
+                        "",
+                        user,
+                        address,
+                        needed,
+                        group -> lacks(user, needed, address)
+                                && !lacks(user, new Right(Right.ResourceType.GROUP, group, needed.actions()), address));
+            }
+        } else if (isConsuming(lacking)) {
             requirements.rights.get().stream()
                     .filter(right -> right.type() == Right.ResourceType.GROUP && isConsuming(right))
                     .map(Right::name)
                     .distinct()
                     .limit(MAX_NOTED_GROUPS)
-                    .forEach(group -> consumers.denied(
-                            group, user, caller.address(), lacking, () -> lacks(user, lacking, caller.address())));
+                    .forEach(group ->
+                            consumers.denied(group, user, address, lacking, any -> lacks(user, lacking, address)));
         }
         return refusal;
     }

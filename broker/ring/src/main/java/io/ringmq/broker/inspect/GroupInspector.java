@@ -71,10 +71,15 @@ final class GroupInspector {
                 members.size() == all.size(),
                 readers(members, reads, progress),
                 reads,
-                activity.denials(group),
+                activity.denials(group, topic -> all.isEmpty() && isVisible.test(topic) && mayBeConsumed(group, topic)),
                 quotas(group, members, isVisible),
                 conflicts(members, isVisible),
                 progress);
+    }
+
+    private boolean mayBeConsumed(String group, String topic) {
+        Set<String> consumed = ring.view().consumedTopics(group);
+        return consumed.isEmpty() || consumed.contains(topic);
     }
 
     private static Member member(Membership membership, long nowMs) {

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -153,9 +152,9 @@ public final class ConsumerActivity {
     }
 
     private static final class Refused extends BoundedEntries.Entry {
-        final BooleanSupplier persists;
+        final Predicate<String> persists;
 
-        Refused(DenialKey key, BooleanSupplier persists, long nowMs) {
+        Refused(DenialKey key, Predicate<String> persists, long nowMs) {
             super(
                     2 * ENTRY_BYTES
                             + 2
@@ -260,9 +259,10 @@ public final class ConsumerActivity {
     /**
      * Records that an authenticated user was refused a request of a group.
      *
-     * @param persists whether the user still lacks the right
+     * @param group empty if the request names none
+     * @param persists whether the right still keeps the user from consuming as a group
      */
-    public void denied(String group, String user, String address, Right right, BooleanSupplier persists) {
+    public void denied(String group, String user, String address, Right right, Predicate<String> persists) {
         long nowMs = clock.millis();
         DenialKey key = new DenialKey(group, user, address, right);
         denials.add(key, new Refused(key, persists, nowMs)).lastMs = nowMs;
@@ -360,20 +360,24 @@ public final class ConsumerActivity {
         Reads reads = queues.get(new Key(group, topic, queueId));
         long nowMs = clock.millis();
         if (reads == null || reads.progressMs == Long.MIN_VALUE) {
-            return queues.hasDroppedSince(nowMs - 2 * GroupFacts.BEHIND_MS) ? 0 : maxMs;
+            return isOverflowing() ? 0 : maxMs;
         }
         return Math.min(maxMs, nowMs - reads.progressMs);
     }
 
-    /** Returns the recent refusals of a group's requests whose cause persists. */
-    public List<Denial> denials(String group) {
+    /**
+     * Returns the recent refusals of a group's requests whose cause persists.
+     *
+     * @param mayBeMeant whether a refusal for a topic, in a request that names no group, may concern this one
+     */
+    public List<Denial> denials(String group, Predicate<String> mayBeMeant) {
         long nowMs = clock.millis();
         List<Denial> found = new ArrayList<>();
         denials.forEach((key, refused) -> {
-            if (key.group.equals(group)
+            if ((key.group.isEmpty() ? mayBeMeant.test(key.right.name()) : key.group.equals(group))
                     && nowMs - refused.lastMs < DENIAL_MS
                     && found.size() < MAX_DENIALS
-                    && refused.persists.getAsBoolean()) {
+                    && refused.persists.test(group)) {
                 found.add(new Denial(
                         key.user,
                         key.address,
@@ -383,6 +387,11 @@ public final class ConsumerActivity {
             }
         });
         return found;
+    }
+
+    /** Returns whether queues that are in use have had to be dropped, so that their standstill would go unnoticed. */
+    public boolean isOverflowing() {
+        return queues.hasDroppedSince(clock.millis() - 2 * GroupFacts.BEHIND_MS);
     }
 
     /** Returns whether a stock remoting client has asked for messages within a time. */

@@ -7,10 +7,14 @@ import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.access.Access.Level;
+import io.ringmq.remoting.access.Action;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.access.Caller;
+import io.ringmq.server.access.Right;
 import io.ringmq.server.explain.ExplainException;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.History;
@@ -92,6 +96,31 @@ class ExplanationRightsTest {
         secured.call(shop.sign(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("*", 0, "*"))))
                 .response(ResponseCode.NO_PERMISSION);
         assertThrows(ExplainException.class, () -> GroupExplainer.explain(as(SecuredRing.ROOT), "cg", false));
+    }
+
+    @Test
+    void aRefusedRouteConcernsOnlyTheGroupsThatItsUserMayConsumeAs() {
+        Credentials billing = secured.user("billing", "Allow Sub Group:billing");
+        List<Right> route = List.of(Right.onTopic("orders", List.of(Action.PUB, Action.SUB, Action.GET)));
+        secured.ring.timer.advance(60_000);
+        secured.gate()
+                .authorizer()
+                .authorize(
+                        new Caller(billing.accessKey(), "127.0.0.1", null),
+                        new Authorizer.Requirements("QueryRoute", Level.USER, () -> route));
+        assertEquals(
+                "ringmq acl allow billing Sub Topic:orders",
+                GroupExplainer.explain(as(SecuredRing.ROOT), "billing", false)
+                        .findings()
+                        .get(0)
+                        .command());
+        assertEquals(
+                "no-consumer",
+                GroupExplainer.explain(as(SecuredRing.ROOT), "secret", false)
+                        .findings()
+                        .get(0)
+                        .text()
+                        .code());
     }
 
     @Test

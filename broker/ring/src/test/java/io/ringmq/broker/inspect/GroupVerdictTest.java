@@ -105,6 +105,17 @@ class GroupVerdictTest {
     }
 
     @Test
+    void aLeaderThatCannotFollowAllQueuesSaysSo() {
+        test.send(0, "paid");
+        joinAndRead(first, "c1", "*");
+        test.ring.timer.advance(25_000);
+        test.ring.heapBytes = 1 << 20;
+        test.ring.createTopic("t", 200);
+        IntStream.range(1, 200).forEach(queue -> test.pull(first, "g", queue, 0, "*"));
+        assertEquals("too-many-queues", verdict().code());
+    }
+
+    @Test
     void differentFiltersAreNamed() {
         joinAndRead(first, "c1", "paid");
         joinAndRead(second, "c2", "shipped");
