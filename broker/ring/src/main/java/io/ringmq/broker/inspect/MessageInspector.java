@@ -125,13 +125,14 @@ final class MessageInspector {
     private static boolean isCopyOf(WireMessage original, WireMessage copy) {
         String topic = MessageProperties.find(copy.properties(), PropertyNames.RETRY_TOPIC);
         String origin = MessageProperties.find(copy.properties(), PropertyNames.ORIGIN_MESSAGE_ID);
-        boolean namesPosition = origin != null
-                && origin.matches("[0-9A-Fa-f]{32}|[0-9A-Fa-f]{56}")
-                && !origin.equals(MessageProperties.find(copy.properties(), PropertyNames.UNIQ_KEY));
-        return (topic == null || topic.equals(original.topic()))
-                && !(namesPosition
-                        && !origin.regionMatches(
-                                true, origin.length() - 16, String.format("%016X", original.physicalOffset()), 0, 16));
+        if (topic != null && !topic.equals(original.topic())) {
+            return false;
+        }
+        // Some clients name the id instead.
+        return origin == null
+                || !origin.matches("[0-9A-F]{32}|[0-9A-F]{56}")
+                || origin.equals(MessageProperties.find(copy.properties(), PropertyNames.UNIQ_KEY))
+                || origin.endsWith(String.format("%016X", original.physicalOffset()));
     }
 
     /** Returns the newest retry or dead letter of a message that no reset has discarded. */
