@@ -98,9 +98,9 @@ export const zhExplanations: Record<string, string> = {
   "listener-hangs": "{client} 的监听器已卡住：队列 {place} 的消息 {message} 已处理 {age}仍未完成。",
   "listener-hangs-cure": "为此调用栈中的调用设置超时，并重启该客户端。下面的命令可打印该消息。",
   "ordered-fails": "顺序队列 {place} 被消息 {message} 阻塞，{client} 处理它时反复失败。",
-  "ordered-fails-cure": "修正监听器，其日志中应有错误信息。也可用下面的命令跳过该消息。",
+  "ordered-fails-cure": "修正监听器，其日志中应有错误信息。也可用下面的命令跳过该消息，请先用 ringmq message 保存它。",
   "ordered-blocked": "顺序队列 {place} 已被消息 {message} 阻塞 {age}。{client} 的监听器已卡住，或处理它时反复失败。",
-  "ordered-blocked-cure": "查看该客户端的日志。下面的命令可跳过该消息。",
+  "ordered-blocked-cure": "查看该客户端的日志。下面的命令可跳过该消息，请先用 ringmq message 保存它。",
   "unfinished-message":
     "客户端 {client} 处理队列 {place} 的消息 {message} 已 {age}仍未完成。它已卡住，或者没有确认或提交。",
   "unfinished-message-cure": "获取该客户端的线程转储，并检查它是否确认了每条消息。下面的命令可打印该消息。",
@@ -109,7 +109,10 @@ export const zhExplanations: Record<string, string> = {
   "filter-matches-nothing": "过滤条件“{filter}”与 {topic} 最近的 {messages} 条消息均不匹配。这些消息的标签：{tags}",
   "filter-matches-nothing-cure": "更正过滤条件（区分大小写）。之后可用下面的命令查看重置位点会重新投递哪些消息。",
   "retry-loop": "消费组 {group} 陷入重试循环：消息 {message} 已失败 {failures} 次。正在重试的消息：{messages} 条。",
-  "retry-loop-cure": "修正监听器，其日志中应有错误信息。下面的命令可显示该消息。",
+  "retry-loop-cure": "监听器处理失败，或未在不可见时间内确认；请查看其日志。下面的命令可显示该消息。",
+  "late-acknowledgements":
+    "{group} 的消费者在不可见时间结束后才确认消息，因此这些消息会被再次投递。迟到的确认：{count} 次。",
+  "late-acknowledgements-cure": "请求更长的不可见时间或减少每次接收的消息数，或在处理期间延长该时间。",
   "new-dead-letters": "消费组 {group} 有消息在每次重试时均告失败。最近十分钟的死信：{messages} 条。",
   "new-dead-letters-cure": "修正监听器，然后重新发送死信。",
   "quota-reached": "{kind} {name} 的配额限制了此消费组：{rate} 为每秒 {limit}。",

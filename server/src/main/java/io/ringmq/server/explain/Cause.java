@@ -86,6 +86,11 @@ public enum Cause {
             "Message {message} of queue {place} is still in flight with {client}, which has left.",
             "Wait: the message is delivered again in {remaining}. A shorter invisible time shortens this wait.",
             ""),
+    LATE_ACKNOWLEDGEMENTS(
+            CRITICAL,
+            "The consumers of {group} acknowledge messages after their invisible time has ended, so these are delivered again. Late acknowledgements: {count}.",
+            "Ask for a longer invisible time or for fewer messages at once, or extend the time while the work goes on.",
+            ""),
     LISTENER_HANGS(
             CRITICAL,
             "A listener of {client} hangs: it has not finished message {message} of queue {place} for {age}.",
@@ -94,12 +99,12 @@ public enum Cause {
     ORDERED_FAILS(
             CRITICAL,
             "The ordered queue {place} waits behind message {message}, on which {client} keeps failing.",
-            "Correct the listener, whose log should have the error. The command skips the message instead.",
+            "Correct the listener, whose log should have the error. The command skips the message instead, so save it first with 'ringmq message'.",
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     ORDERED_BLOCKED(
             CRITICAL,
             "The ordered queue {place} has waited for {age} behind message {message}. The listener of {client} hangs, or keeps failing on it.",
-            "Read the log of that client. The command skips the message.",
+            "Read the log of that client. The command skips the message, so save it first with 'ringmq message'.",
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     UNFINISHED_MESSAGE(
             CRITICAL,
@@ -119,7 +124,7 @@ public enum Cause {
     RETRY_LOOP(
             WARNING,
             "Group {group} is in a loop of retries: message {message} has failed {failures} times. Messages being retried: {messages}.",
-            "Correct the listener, whose log should have the error. The command shows the message.",
+            "The listener fails, or does not acknowledge within the invisible time; read its log. The command shows the message.",
             "ringmq message {topic} --id {message}"),
     NEW_DEAD_LETTERS(
             WARNING,

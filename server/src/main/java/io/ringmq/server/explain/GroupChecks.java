@@ -34,6 +34,9 @@ final class GroupChecks {
     private static final long OVERLAP_MS = 2_000;
 
     private static final int LOOP_FAILURES = 2;
+    /** A failover makes a few acknowledgements seem late, because clients repeat them. */
+    private static final int MIN_LATE = 5;
+
     private static final int MIN_UNMATCHED = 10;
 
     private final GroupEvidence evidence;
@@ -215,8 +218,16 @@ final class GroupChecks {
                 .map(Progress::retries)
                 .filter(Objects::nonNull)
                 .toList();
+        long late = evidence.progress().values().stream()
+                .mapToLong(Progress::lateAcknowledgements)
+                .sum();
+        if (late >= MIN_LATE && all.stream().anyMatch(retries -> retries.waiting() > 0)) {
+            found.add(Cause.LATE_ACKNOWLEDGEMENTS.with("count", late));
+        }
+        boolean isBehind =
+                hasSettledConsumers() && evidence.queues().stream().anyMatch(GroupChecks::hasBacklogOfRetries);
         all.stream()
-                .filter(retries -> retries.failures() >= LOOP_FAILURES)
+                .filter(retries -> retries.failures() >= LOOP_FAILURES || (isBehind && retries.waiting() > 0))
                 .max(Comparator.comparingInt(Retries::failures))
                 .ifPresent(worst -> {
                     Draft loop = Cause.RETRY_LOOP.with(
@@ -235,6 +246,18 @@ final class GroupChecks {
         if (deadLetters > 0) {
             found.add(Cause.NEW_DEAD_LETTERS.with("messages", deadLetters));
         }
+    }
+
+    private boolean hasSettledConsumers() {
+        return evidence.hasConsumers() && !evidence.hasNewLeader() && evidence.joinedMs() >= GroupEvidence.ACTIVE_MS;
+    }
+
+    /** A message in flight may only be waiting for the delay of its retry. */
+    private static boolean hasBacklogOfRetries(Queue queue) {
+        GroupFacts.Batch batch = queue.facts().batch();
+        return TopicNames.isRetry(queue.topic().name())
+                && queue.isBehind()
+                && queue.facts().lag() > (batch == null ? 0 : batch.inFlight());
     }
 
     /** Members share each topic's queues in the same order, so the last members get nothing unless some topic has enough. */
@@ -286,7 +309,7 @@ final class GroupChecks {
             found.add(
                     Cause.CATCHES_UP.with("in", in, "out", out, "messages", lag, "remaining", Duration.ofSeconds((long)
                             Math.ceil(lag / (out - in)))));
-        } else if (evidence.hasNewLeader() || evidence.joinedMs() < GroupEvidence.ACTIVE_MS) {
+        } else if (!hasSettledConsumers()) {
             found.add(Cause.SETTLING.with());
         } else {
             found.add(Cause.FALLS_BEHIND.with("in", in, "out", out, "messages", lag));

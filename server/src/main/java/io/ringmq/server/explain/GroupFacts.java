@@ -88,6 +88,7 @@ public record GroupFacts(
      *
      * @param leaderMs the time since this replica became the leader
      * @param acknowledgedMs the time since the last acknowledgement of a popped message, at most {@code leaderMs}
+     * @param lateAcknowledgements the recent acknowledgements of messages that were no longer in flight
      * @param overflowing whether the leader has had to forget the progress of queues that are in use
      * @param queues the queues with a lag first; at most a few thousand of {@code totalQueues}
      * @param archiveProblem why the archive cannot be read, or null
@@ -99,6 +100,7 @@ public record GroupFacts(
             boolean mayBroadcast,
             long leaderMs,
             long acknowledgedMs,
+            long lateAcknowledgements,
             boolean overflowing,
             List<TopicFacts> topics,
             List<QueueFacts> queues,

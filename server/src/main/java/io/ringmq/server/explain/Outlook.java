@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param disk its limit is the level at which unread messages are deleted; null if the size of the disk is unknown
  * @param expiring the backlogs that retention deletes first; only from the leader
  * @param behind the groups with the oldest backlogs; only from the leader
- * @param complete false if these two lists lack groups, for lack of time or space
+ * @param connected some other groups, those whose members have different subscriptions first; only from the leader
+ * @param complete false if the lists of backlogs lack groups, for lack of time or space
  */
 public record Outlook(
         String node,
@@ -23,6 +24,7 @@ public record Outlook(
         List<Usage> budgets,
         List<Expiring> expiring,
         List<String> behind,
+        List<String> connected,
         boolean complete) {
 
     /** The most groups in each list. */

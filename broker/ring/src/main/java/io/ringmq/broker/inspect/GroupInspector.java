@@ -137,7 +137,7 @@ final class GroupInspector {
     }
 
     /** Compares each member with the first one that has reported its subscriptions. */
-    private static List<Conflict> conflicts(List<Membership> members, Predicate<String> isVisible) {
+    static List<Conflict> conflicts(List<Membership> members, Predicate<String> isVisible) {
         List<Membership> reported =
                 members.stream().filter(member -> member.profile() != null).toList();
         Map<String, Conflict> byTopic = new TreeMap<>();

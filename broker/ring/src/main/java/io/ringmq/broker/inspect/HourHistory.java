@@ -3,6 +3,7 @@ package io.ringmq.broker.inspect;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.History.Point;
 import java.util.ArrayList;
@@ -127,11 +128,12 @@ final class HourHistory {
         groupLags.forEach((group, lag) -> recordGroup(group, lag, minute, seconds, arrived));
     }
 
-    /** A group has finished what has arrived in its topics, less the growth of its lag. */
+    /** A group has finished what has arrived in its topics, less the growth of its lag. A retry is not a new message. */
     private void recordGroup(String group, long lag, long minute, double seconds, Map<String, Long> arrived) {
         Series series = series(groups, group, minute);
         if (series != null) {
             long stored = view.consumedTopics(group).stream()
+                    .filter(topic -> !TopicNames.isRetry(topic))
                     .mapToLong(topic -> arrived.getOrDefault(topic, 0L))
                     .sum();
             long finished = seconds == 0 ? 0 : Math.max(0, stored - (lag - series.last));

@@ -1,10 +1,8 @@
 package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.call.Visibility;
-import io.ringmq.broker.filter.MessageFilter;
-import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.GroupMember;
-import io.ringmq.broker.group.Subscription;
+import io.ringmq.broker.group.MemberTable.Membership;
 import io.ringmq.broker.message.FencedRetries;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.MessageCounts;
@@ -29,6 +27,8 @@ import io.ringmq.server.explain.MessageFacts.GroupState;
 import io.ringmq.server.explain.MessageFacts.State;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageInspector {
     private static final int MAX_GROUPS = 100;
+    private static final int MAX_FILTERS = 4;
 
     /** Copies with the same hash, or of another topic, may precede the one that is wanted. */
     private static final int MAX_COPIES = 8;
@@ -168,7 +169,7 @@ final class MessageInspector {
         }
         return newestCopy(group, message, counts)
                 .map(copy -> ofCopy(group, copy))
-                .orElseGet(() -> isFilteredOut(group, message, bytes)
+                .orElseGet(() -> isFilteredOut(group, message, bytes, original.state() == State.CONSUMED)
                         ? new GroupState(group, State.FILTERED, Basis.FILTER, 0, null, null)
                         : original);
     }
@@ -221,14 +222,22 @@ final class MessageInspector {
                 .orElse(reader == null || reader.id() == null ? address : reader.id());
     }
 
-    private boolean isFilteredOut(String group, WireMessage message, ByteBuffer bytes) {
-        ConsumerProfile profile = sources.membership().consumers().profile(group);
-        Subscription subscription =
-                profile == null ? null : profile.subscriptions().get(message.topic());
-        MessageFilter filter = subscription == null ? null : MessageSamples.compile(sources.filters(), subscription);
+    /** Members may disagree. A message that the group has passed is then taken to have met the one that rejects it. */
+    private boolean isFilteredOut(String group, WireMessage message, ByteBuffer bytes, boolean isPassed) {
         String tag = MessageProperties.find(message.properties(), PropertyNames.TAGS);
-        return filter != null
-                && !(filter.mayMatch(tag == null ? 0 : tag.hashCode())
-                        && (!filter.readsMessages() || filter.matches(bytes, bytes.position())));
+        Set<List<String>> expressions = new HashSet<>();
+        List<Boolean> matches = sources.membership().consumers().memberships(group).stream()
+                .map(Membership::profile)
+                .filter(Objects::nonNull)
+                .map(profile -> profile.subscriptions().get(message.topic()))
+                .filter(subscription -> subscription != null
+                        && expressions.add(List.of(subscription.expressionType(), subscription.expression())))
+                .limit(MAX_FILTERS)
+                .map(subscription -> MessageSamples.compile(sources.filters(), subscription))
+                .filter(Objects::nonNull)
+                .map(filter -> filter.mayMatch(tag == null ? 0 : tag.hashCode())
+                        && (!filter.readsMessages() || filter.matches(bytes, bytes.position())))
+                .toList();
+        return matches.contains(false) && (isPassed || !matches.contains(true));
     }
 }

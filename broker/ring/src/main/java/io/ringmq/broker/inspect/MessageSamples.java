@@ -9,6 +9,8 @@ import io.ringmq.broker.message.Retry;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.Lag;
+import io.ringmq.broker.state.PopProgress;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
@@ -133,6 +135,11 @@ final class MessageSamples {
         }
     }
 
+    private boolean isUnfinished(String group, String topic, Lag lag, QueueEntry entry) {
+        PopProgress popped = view.popProgress(group, topic, lag.queueId());
+        return popped == null || entry.queueOffset() == lag.next() || entry.queueOffset() >= popped.endOffset();
+    }
+
     /** Returns null if no message of the group waits for a retry or has lately become a dead letter. */
     @Nullable
     Retries retries(String group, MessageCounts counts, Map<String, Long> lags, long nowMs, Visibility visibility) {
@@ -152,8 +159,9 @@ final class MessageSamples {
                 .limit(MAX_RETRIES)
                 .map(retry -> read(ENTRY_COST_BYTES, () -> stored.at(retry.physicalOffset())));
         Stream<@Nullable ByteBuffer> queued = topics.stream()
-                .flatMap(topic ->
-                        view.lags(group, topic).flatMap(lag -> view.read(topic, lag.queueId(), lag.next(), 1).stream()))
+                .flatMap(topic -> view.lags(group, topic)
+                        .flatMap(lag -> view.read(topic, lag.queueId(), lag.next(), MAX_RETRIES).stream()
+                                .filter(entry -> isUnfinished(group, topic, lag, entry))))
                 .limit(MAX_RETRIES)
                 .map(this::read);
         WireMessage worst = Stream.concat(delayed, queued)

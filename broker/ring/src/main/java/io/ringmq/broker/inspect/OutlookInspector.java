@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Projects the use of the disk and the budgets, and finds the backlogs that retention deletes next. Thread-safe. */
@@ -90,7 +92,21 @@ final class OutlookInspector {
                 budgets(),
                 expiring.stream().limit(Outlook.MAX_GROUPS).toList(),
                 behind.stream().limit(Outlook.MAX_GROUPS).toList(),
+                leads ? connected(visibility) : List.of(),
                 complete && Math.max(behind.size(), expiring.size()) <= Outlook.MAX_GROUPS);
+    }
+
+    private List<String> connected(Visibility visibility) {
+        Map<Boolean, List<String>> byAgreement = consumers.profiles().keySet().stream()
+                .filter(group -> RingInventory.isUserGroup(group) && visibility.group(group))
+                .sorted()
+                .collect(Collectors.partitioningBy(
+                        group -> GroupInspector.conflicts(consumers.memberships(group), topic -> true)
+                                .isEmpty()));
+        return Stream.of(false, true)
+                .flatMap(agree -> byAgreement.getOrDefault(agree, List.of()).stream())
+                .limit(Outlook.MAX_GROUPS)
+                .toList();
     }
 
     /** Returns false if the time has run out. */

@@ -103,6 +103,7 @@ final class ProgressInspector {
                 config == null || config.broadcastEnabled(),
                 leaderMs,
                 activity.stillMs(group, "", GroupFacts.ANY_QUEUE, leaderMs),
+                activity.lateAcknowledgements(group),
                 activity.isOverflowing(),
                 topics.stream()
                         .map(topic -> topic(topic, lags.getOrDefault(topic, 0L), oldestMs.containsKey(topic)))

@@ -6,6 +6,7 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.pop.PopCommand.Ack;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import java.util.List;
 
 /** Acknowledges popped messages, on the leader. Never blocks. */
@@ -14,8 +15,11 @@ final class Acknowledgements {
     private final PopChecks checks;
     private final PopState pops;
     private final PopService service;
+    private final ConsumerActivity activity;
 
-    Acknowledgements(Proposals proposals, PopChecks checks, PopState pops, PopService service) {
+    Acknowledgements(
+            Proposals proposals, PopChecks checks, PopState pops, PopService service, ConsumerActivity activity) {
+        this.activity = activity;
         this.proposals = proposals;
         this.checks = checks;
         this.pops = pops;
@@ -78,6 +82,10 @@ final class Acknowledgements {
             any |= count > 0 || isRepeated(acks.get(i));
         }
         if (!any) {
+            GroupQueue queue = acks.get(0).queue;
+            if (pops.find(queue) != null) {
+                activity.acknowledgedLate(queue.group());
+            }
             boolean isSingle = acks.size() == 1 && acks.get(0).count == 1;
             throw PopChecks.notInFlight(
                     isSingle ? "message [" + acks.get(0).highestOffset + "]" : "each of the messages");

@@ -97,7 +97,8 @@ public final class PopFeature implements Feature.ArrivalListener {
                 new PopAdmission(checks, filters, service, limits, handover),
                 view,
                 ring.traffic().consumers());
-        acks = new Acknowledgements(proposals, checks, pops, service);
+        acks = new Acknowledgements(
+                proposals, checks, pops, service, ring.traffic().consumers());
         changes = new ChangeInvisibleTimeOperation(proposals, checks, service, selector, times, revival);
         losses = new LostResponseOperation(checks, replays, changes);
         releases = new HolderMonitor(proposals, replays, membership.consumers(), service, revival, runtime);

@@ -38,6 +38,12 @@ public final class ConsumerActivity {
     private static final long DENIAL_MS = 600_000;
     private static final int MAX_DENIALS = 10;
 
+    /** The queue id of the entry whose offset counts a group's late acknowledgements. */
+    private static final int LATE = -2;
+
+    /** The count starts again after this time without one. */
+    private static final long LATE_MS = 120_000;
+
     private final Clock clock;
     private final BoundedEntries<Key, Reads> queues;
     private final BoundedEntries<Key, Receivers> receivers;
@@ -254,6 +260,21 @@ public final class ConsumerActivity {
     public void acknowledged(String group, String topic, int queueId) {
         advanced(group, topic, queueId);
         advanced(group, "", GroupFacts.ANY_QUEUE);
+    }
+
+    /** Records an acknowledgement of a message that was no longer in flight. Only the apply thread calls this. */
+    public void acknowledgedLate(String group) {
+        long count = lateAcknowledgements(group);
+        long nowMs = clock.millis();
+        Reads late = reads(new Key(group, "", LATE), nowMs);
+        late.offset = count + 1;
+        late.progressMs = nowMs;
+    }
+
+    /** Returns the length of a group's current run of late acknowledgements. */
+    public long lateAcknowledgements(String group) {
+        Reads late = queues.get(new Key(group, "", LATE));
+        return late == null || late.progressMs < clock.millis() - LATE_MS ? 0 : late.offset;
     }
 
     /**

@@ -67,10 +67,11 @@ final class ExplainedRing implements AutoCloseable {
         ring.handle(Command.request(RequestCode.PULL_MESSAGE, header), from).response();
     }
 
-    void pop(FakeConnection from, String group, int messages, long invisibleMs) {
+    Command pop(FakeConnection from, String group, int messages, long invisibleMs) {
         PopMessageHeader header = new PopMessageHeader(
                 group, "t", -1, messages, invisibleMs, 0, 0, PopMessageHeader.INIT_MIN, "TAG", "*", false, null);
-        ring.handle(Command.request(RequestCode.POP_MESSAGE, header), from).response(ResponseCode.SUCCESS);
+        return ring.handle(Command.request(RequestCode.POP_MESSAGE, header), from)
+                .response(ResponseCode.SUCCESS);
     }
 
     /** Reports a failure of the newest message of a topic's first queue. A negative level makes it a dead letter. */

@@ -5,8 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import io.ringmq.broker.call.Outcome;
+import io.ringmq.broker.call.TestCall;
+import io.ringmq.broker.pop.DeliveryId;
+import io.ringmq.broker.pop.PopFeature;
+import io.ringmq.broker.pop.PopReceipt;
+import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.explain.ExplainException;
 import io.ringmq.server.explain.Explanation;
@@ -113,6 +121,35 @@ class GroupVerdictTest {
         test.ring.createTopic("t", 200);
         IntStream.range(1, 200).forEach(queue -> test.pull(first, "g", queue, 0, "*"));
         assertEquals("too-many-queues", verdict().code());
+    }
+
+    @Test
+    void aGroupThatIsBehindOnlyInItsRetriesIsNotHealthy() {
+        test.send(0, "paid");
+        test.commit("g", "t", 0, 1);
+        test.sendBack("g", "t", 1);
+        joinAndRead(first, "c1", "*");
+        test.ring.timer.advance(40_000);
+        assertEquals("retry-loop", verdict().code());
+    }
+
+    @Test
+    void acknowledgementsAfterTheInvisibleTimeAreNamed() {
+        IntStream.range(0, 5).forEach(i -> test.send(0, "paid"));
+        test.heartbeat(first, "c1", "g", "*");
+        List<WireMessage> popped = TestRing.messages(test.pop(first, "g", 5, 10_000));
+        long popTimeMs = test.ring.timer.millis();
+        test.ring.timer.advance(15_000);
+        for (WireMessage message : popped) {
+            PopReceipt receipt =
+                    new PopReceipt(new DeliveryId("g", "t", 0, 0, popTimeMs, false), message.queueOffset());
+            test.ring
+                    .ring()
+                    .feature(PopFeature.class)
+                    .acknowledge()
+                    .run(new TestCall(), receipt, Outcome.of(done -> fail(), reason -> {}));
+        }
+        assertEquals("late-acknowledgements", verdict().code());
     }
 
     @Test

@@ -75,6 +75,19 @@ class LastHourTest {
     }
 
     @Test
+    void aMessageThatComesBackAsARetryIsNotFinished() {
+        test.commit("g", "t", 0, 0);
+        for (int i = 1; i <= 60; i++) {
+            send(1);
+            test.sendBack("g", "t", 1);
+            test.commit("g", "t", 0, i);
+        }
+        test.commit("g", "%RETRY%g", 0, 0);
+        passMinutes(1);
+        assertEquals(List.of("0.0 60"), last(1, History.of(test.rings, new History.Query("", "g"))));
+    }
+
+    @Test
     void onlyAnHourIsKept() {
         send(60);
         passMinutes(History.POINTS);

@@ -82,6 +82,16 @@ class MessageStoryTest {
     }
 
     @Test
+    void aPassedMessageCountsAsFilteredOutIfOneMemberRejectsIt() {
+        test.heartbeat(new FakeConnection(50_003), "c2", "g", "*");
+        test.heartbeat(consumer, "c1", "g", "shipped");
+        test.commit("g", "t", 0, 0);
+        assertEquals(List.of("g WAITING OFFSET 0 null"), groups());
+        test.commit("g", "t", 0, 1);
+        assertEquals(List.of("g FILTERED FILTER 0 null"), groups());
+    }
+
+    @Test
     void retriesAreFollowedToTheDeadLetterAndConcernOnlyTheirGroup() {
         test.commit("other", "t", 0, 1);
         test.commit("g", "t", 0, 1);

@@ -195,7 +195,7 @@ public final class MessageCommand implements Callable<Integer> {
                     .with("topic", story.topic())
                     .with("ring", story.ring())
                     .with("id", story.id()));
-            new Explanations(output).print(story);
+            new Explanations(output).print(story, group);
         }
     }
 
@@ -209,7 +209,7 @@ public final class MessageCommand implements Callable<Integer> {
                 "topic " + topic + " has no message with " + (key == null ? "the id " + id : "the key " + key) + rings
                         + (isPending
                                 ? " yet; it waits for its delivery time or its transaction"
-                                : "; it may be deleted by retention, only in the archive, recalled, or rolled back"));
+                                : "; check the spelling. It may also be deleted by retention, only in the archive, recalled, or rolled back"));
     }
 
     private void print(List<StoredMessage> messages, List<Story> stories) {
@@ -226,7 +226,7 @@ public final class MessageCommand implements Callable<Integer> {
             }
             output.print(fields);
             if (story != null) {
-                new Explanations(output).print(story);
+                new Explanations(output).print(story, group);
             }
         }
         if (messages.size() > MAX_STORIES && !stories.isEmpty()) {

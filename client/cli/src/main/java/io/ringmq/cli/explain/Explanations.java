@@ -5,6 +5,7 @@ import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.Finding;
 import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.MessageFacts;
 import io.ringmq.server.explain.MessageFacts.Basis;
 import io.ringmq.server.explain.MessageFacts.GroupState;
 import io.ringmq.server.explain.Senders;
@@ -13,7 +14,9 @@ import io.ringmq.server.inspect.RecordJson;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Prints explanations. With {@code --json} they are the records of the HTTP API. */
@@ -22,6 +25,7 @@ public final class Explanations {
     private static final int SHOWN_QUEUES = 32;
 
     private final Output output;
+    private final Set<String> printedStacks = new HashSet<>();
 
     public Explanations(Output output) {
         this.output = output;
@@ -77,7 +81,10 @@ public final class Explanations {
 
     void print(Finding finding, String prefix) {
         output.line(prefix + finding.text().text());
-        Stream.ofNullable(finding.stack()).flatMap(String::lines).forEach(line -> output.line("    " + line));
+        Stream.ofNullable(finding.stack())
+                .filter(printedStacks::add)
+                .flatMap(String::lines)
+                .forEach(line -> output.line("    " + line));
         if (finding.cure() != null) {
             output.line("  " + finding.cure().text());
         }
@@ -90,8 +97,8 @@ public final class Explanations {
         problems.forEach(problem -> output.note("Not included: " + problem));
     }
 
-    /** Prints a story as text. */
-    public void print(Story story) {
+    /** Prints a story as text. The group is empty unless only one was asked for. */
+    public void print(Story story, String askedGroup) {
         OutputTable events = new OutputTable("time", "event", "basis");
         story.events()
                 .forEach(event -> events.row(
@@ -105,10 +112,17 @@ public final class Explanations {
         section(events);
         section(groups);
         if (story.groups().isEmpty() && !story.pending()) {
-            output.note("No group that you have asked for, and may see, consumes this topic.");
+            output.note(
+                    askedGroup.isEmpty()
+                            ? "No group that you may see consumes this topic."
+                            : "No group '" + askedGroup + "' consumes this topic; see 'ringmq group list'.");
         } else if (story.groups().size() < story.totalGroups()) {
             output.note("These are " + story.groups().size() + " of " + story.totalGroups()
                     + " groups; name another with --group.");
+        }
+        if (story.groups().stream().anyMatch(group -> group.state() == MessageFacts.State.FILTERED)) {
+            output.note(
+                    "If a group should have received it, 'ringmq group explain GROUP' checks the filters of its members.");
         }
         noteUnreachable(story.unreachable());
     }

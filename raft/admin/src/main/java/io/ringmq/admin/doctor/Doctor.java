@@ -127,7 +127,11 @@ public final class Doctor {
                     "some of the groups that are behind, since there are too many; see 'ringmq group list'"));
         }
         Rings responding = new RespondingRings(rings, all, silent);
-        for (String group : behind.subList(0, Math.min(behind.size(), Outlook.MAX_GROUPS))) {
+        Stream<String> connected = outlooks.stream().flatMap(timed -> timed.outlook.connected().stream());
+        for (String group : Stream.concat(behind.stream(), connected)
+                .distinct()
+                .limit(Outlook.MAX_GROUPS)
+                .toList()) {
             try {
                 explanations.add(GroupExplainer.explain(responding, group, false));
             } catch (ExplainException e) {
@@ -166,11 +170,20 @@ public final class Doctor {
                         finding.needsAttention() && reported.add(finding.text().code()));
     }
 
+    /** The explanation of a group also asks its clients, which tells a listener that hangs from one that fails. */
     private static Finding withCommand(Finding finding) {
+        boolean needsClient = Set.of(Cause.UNFINISHED_MESSAGE.code(), Cause.ORDERED_BLOCKED.code())
+                .contains(finding.text().code());
         String command = "ringmq group explain " + Cause.shellWord(String.valueOf(finding.group()));
-        return finding.command() != null
+        return finding.command() != null && !needsClient
                 ? finding
-                : new Finding(finding.severity(), finding.text(), finding.cure(), command, finding.group(), null);
+                : new Finding(
+                        finding.severity(),
+                        finding.text(),
+                        needsClient ? null : finding.cure(),
+                        command,
+                        finding.group(),
+                        null);
     }
 
     /** Returns a ZIP file with the findings and their evidence. It has names and addresses, but no secret and no message body. */

@@ -117,6 +117,7 @@ class DoctorTest {
                                     budgets,
                                     expiring,
                                     List.of(),
+                                    List.of(),
                                     true));
         }
     }
