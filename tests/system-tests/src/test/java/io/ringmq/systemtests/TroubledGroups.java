@@ -92,6 +92,7 @@ final class TroubledGroups implements AutoCloseable {
             List.of("gone", "off").forEach(trouble -> client.start(fed(client.group(trouble), 1)));
         }
         hangs();
+        lateAcknowledgements();
         memberships(other);
         clients.forEach(this::startWithUser);
         clients.forEach(client -> client.program.awaitCommands());
@@ -156,6 +157,16 @@ final class TroubledGroups implements AutoCloseable {
 
     private static String argument(JsonNode explanation, String name) {
         return explanation.at("/findings/0/text/args/" + name).asText();
+    }
+
+    /** A batch of 16 takes 32 seconds, so its later messages are delivered again before they are acknowledged. */
+    private void lateAcknowledgements() {
+        String group = topic("grpc-late", 1);
+        stage.fill(group, BACKLOG);
+        verdicts.expect(group, "late-acknowledgements");
+        for (String member : List.of("a", "b")) {
+            grpc.program.start(group, member, "simple", "work-ms", 2_000, "invisible-ms", 10_000);
+        }
     }
 
     private void failures(Client client) {
