@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,5 +82,23 @@ public record RingAddresses(@Nullable String host, int port, Map<String, String>
     /** Returns the {@code host:port} of a ring, or null if it has none. */
     public @Nullable String of(RingEndpoint ring) {
         return host == null ? byRing.get(ring.name()) : host + ":" + (port == 0 ? ring.port() : port);
+    }
+
+    /** Returns the value as it is written in the settings. */
+    @Override
+    public String toString() {
+        if (host != null) {
+            return port == 0 ? host : bracketed(host + ":" + port);
+        }
+        return byRing.isEmpty()
+                ? "none"
+                : byRing.entrySet().stream()
+                        .map(entry -> entry.getKey() + "=" + bracketed(entry.getValue()))
+                        .collect(Collectors.joining(";"));
+    }
+
+    /** Puts the host of a {@code host:port} in brackets if it is an IPv6 address. */
+    private static String bracketed(String address) {
+        return address.replaceFirst("^(.*:.*)(:\\d+)$", "[$1]$2");
     }
 }

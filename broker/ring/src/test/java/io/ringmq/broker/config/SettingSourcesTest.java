@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker takes its settings from a file, the environment and arguments. */
 class SettingSourcesTest {
@@ -53,6 +55,19 @@ class SettingSourcesTest {
                         .map(EffectiveSetting::source)
                         .distinct()
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "lb", "lb:7", "fd00::1", "[fd00::1]:7", "r=lb:7", "r=[fd00::1]:7"})
+    void everyShownValueCanBeWrittenIntoTheSettingsAgain(String ringAddress) throws IOException {
+        BrokerConfig config = load("rings=r:1", "ringAddress=" + ringAddress);
+
+        BrokerConfig again = load(config.effective().stream()
+                .map(setting -> setting.key() + "=" + setting.value())
+                .toArray(String[]::new));
+
+        assertEquals(config.node(), again.node());
+        assertEquals(ringAddress + " ARGUMENT", shown(again, "ringAddress"));
     }
 
     @Test
