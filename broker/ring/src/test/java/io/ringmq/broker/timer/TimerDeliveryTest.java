@@ -188,7 +188,7 @@ class TimerDeliveryTest {
         ring.stepDown();
         ring.timer.advance(3_600_000);
         assertEquals(0, delivered());
-        assertEquals(0, ring.timer.pending(), "nothing runs on a follower");
+        assertEquals(1, ring.timer.pending(), "a follower only records the last hour");
     }
 
     @Test
