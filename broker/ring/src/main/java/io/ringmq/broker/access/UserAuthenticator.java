@@ -224,8 +224,9 @@ final class UserAuthenticator {
         if (!user.has(named, address)) {
             throw new DeniedException(
                     named,
-                    "user " + user.name() + " at " + address + " lacks the right " + named + "; see 'ringmq acl list "
-                            + user.name() + "' or mqadmin getAcl -s User:" + user.name());
+                    "user " + user.name() + " at " + address + " lacks the right " + named
+                            + "; an administrator can check with 'ringmq acl list " + user.name()
+                            + "' or mqadmin getAcl -s User:" + user.name());
         }
     }
 }
