@@ -26,7 +26,7 @@ public record Manifest(
         int level) {
 
     /** The highest feature level whose snapshots this release reads. */
-    public static final int LATEST_LEVEL = 4;
+    public static final int LATEST_LEVEL = 5;
 
     /**
      * A file of the state.

@@ -262,6 +262,16 @@ public final class RequestCode {
 
     /** RingMQ-specific: returns a replica's time, the growth of its disk and budgets, and its oldest backlogs. */
     public static final int INSPECT_OUTLOOK = 9166;
+
+    /** Changes a client's subscriptions to lite topics. Nodes send it on behalf of gRPC clients. */
+    public static final int SYNC_LITE_SUBSCRIPTIONS = 9167;
+
+    /** Lists the lite topics of a parent, with the progress of their groups. */
+    public static final int LIST_LITE_TOPICS = 9168;
+
+    /** Moves a group in one lite topic. */
+    public static final int RESET_LITE_TOPIC = 9169;
+
     /** RingMQ-specific, between the replicas of a ring with one address: returns a {@code ConnectedConsumersBody}. */
     public static final int GET_CONNECTED_CONSUMERS = 9171;
 

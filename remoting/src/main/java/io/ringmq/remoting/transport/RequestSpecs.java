@@ -5,6 +5,15 @@ import static io.ringmq.remoting.access.Access.Level.*;
 import static io.ringmq.remoting.access.Action.*;
 import static io.ringmq.remoting.access.Permission.*;
 import static io.ringmq.remoting.protocol.RequestCode.*;
+import static io.ringmq.remoting.protocol.RequestCode.GET_BROKER_LITE_INFO;
+import static io.ringmq.remoting.protocol.RequestCode.GET_LITE_CLIENT_INFO;
+import static io.ringmq.remoting.protocol.RequestCode.GET_LITE_GROUP_INFO;
+import static io.ringmq.remoting.protocol.RequestCode.GET_LITE_TOPIC_INFO;
+import static io.ringmq.remoting.protocol.RequestCode.GET_PARENT_TOPIC_INFO;
+import static io.ringmq.remoting.protocol.RequestCode.LIST_LITE_TOPICS;
+import static io.ringmq.remoting.protocol.RequestCode.RESET_LITE_TOPIC;
+import static io.ringmq.remoting.protocol.RequestCode.SYNC_LITE_SUBSCRIPTIONS;
+import static io.ringmq.remoting.protocol.RequestCode.TRIGGER_LITE_DISPATCH;
 import static io.ringmq.remoting.transport.Cost.*;
 import static io.ringmq.remoting.transport.ForwardingPolicy.*;
 import static io.ringmq.remoting.transport.RequestSpec.Trait.*;
@@ -47,6 +56,7 @@ final class RequestSpecs {
         table.members();
         table.offsets();
         table.tables();
+        table.liteTopics();
         table.topicsAndGroups();
         table.tools();
         table.usersAndOperators();
@@ -176,6 +186,21 @@ final class RequestSpecs {
         ring(DESCRIBE_TABLE, EVENT_LOOP, NO_BODY).read(topic(SUB, GET));
         // The handler omits what the caller may not see.
         ring(LIST_TABLES, EVENT_LOOP, NO_BODY).read();
+    }
+
+    private void liteTopics() {
+        ring(SYNC_LITE_SUBSCRIPTIONS, BOUNDED, FAILOVER, 2_500, IDEMPOTENT, LIST_BODY)
+                .traffic(group(SUB), messages(SUB));
+        // The handlers omit the groups that the caller may not see.
+        ring(LIST_LITE_TOPICS, SURVEY, LEADER, 3_000, NO_BODY, LARGE_RESPONSE).read(topic(SUB, GET));
+        ring(RESET_LITE_TOPIC, BOUNDED, LEADER, 3_000, NO_BODY).change(group(UPDATE), topic(UPDATE));
+        ring(GET_BROKER_LITE_INFO, SURVEY, NO_BODY, LARGE_RESPONSE).read(cluster(GET));
+        ring(GET_PARENT_TOPIC_INFO, SURVEY, NO_BODY, LARGE_RESPONSE).read(topic(GET));
+        ring(GET_LITE_TOPIC_INFO, BOUNDED, NO_BODY).read(listedTopics("parentTopic", GET));
+        ring(GET_LITE_CLIENT_INFO, SURVEY, PREFER_LEADER, 3_000, NO_BODY, LARGE_RESPONSE)
+                .read(group("group", GET), listedTopics("parentTopic", GET));
+        ring(GET_LITE_GROUP_INFO, SURVEY, NO_BODY).read(group("group", GET));
+        ring(TRIGGER_LITE_DISPATCH, EVENT_LOOP, NO_BODY).read(group("group", GET));
     }
 
     private void topicsAndGroups() {

@@ -34,7 +34,9 @@ public enum Family {
      */
     ROWS,
     /** The retentions of topics, and the index of their archived messages. */
-    ARCHIVE;
+    ARCHIVE,
+    /** The index of lite topics, their subscriptions, and the progress of groups in them. */
+    LITE;
 
     /**
      * Returns whether the family is created only on its first write. A release cannot open a store with a family that

@@ -136,7 +136,7 @@ final class RocksInstance implements AutoCloseable {
                     case TIMERS -> timers;
                     case QUEUE_INDEX, KEY_INDEX -> index;
                     case PRODUCERS -> producers;
-                    case ROW_KEYS -> rowKeys;
+                    case ROW_KEYS, LITE -> rowKeys;
                     case ROWS -> rows;
                     case ARCHIVE -> archive;
                     default -> ordinary;

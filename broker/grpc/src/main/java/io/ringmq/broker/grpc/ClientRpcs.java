@@ -10,6 +10,7 @@ import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
+import io.ringmq.broker.call.Done;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.grpc.transport.Method;
 import java.util.List;
@@ -18,12 +19,14 @@ import java.util.List;
 final class ClientRpcs {
     private final GrpcClients clients;
     private final ClientAnnouncer presence;
+    private final LiteRpcs lite;
     private final GrpcRuntime runtime;
     private final RingTask<Settings, Settings> settings;
     private final RingTask<Settings, Status> heartbeat;
     private final RingTask<Settings, Status> termination;
 
-    ClientRpcs(RpcRegistry rpcs, GrpcClients clients, ClientAnnouncer presence, GrpcRuntime runtime) {
+    ClientRpcs(RpcRegistry rpcs, GrpcClients clients, ClientAnnouncer presence, LiteRpcs lite, GrpcRuntime runtime) {
+        this.lite = lite;
         this.clients = clients;
         this.presence = presence;
         this.runtime = runtime;
@@ -63,7 +66,7 @@ final class ClientRpcs {
             GrpcCall call,
             NotifyClientTerminationRequest request,
             Outcome<List<NotifyClientTerminationResponse>> outcome) {
-        admit(call, termination, ofGroup(request.getGroup()), outcome.from(admitted -> {
+        Outcome<Done> closing = outcome.from(unsubscribed -> {
             if (call.client().commands() instanceof TelemetryStream stream) {
                 stream.detach(call.client());
             }
@@ -71,7 +74,12 @@ final class ClientRpcs {
             return List.of(NotifyClientTerminationResponse.newBuilder()
                     .setStatus(Statuses.OK)
                     .build());
-        }));
+        });
+        admit(
+                call,
+                termination,
+                ofGroup(request.getGroup()),
+                outcome.after(admitted -> lite.terminated(call, () -> closing.done(Done.DONE))));
     }
 
     private void admit(

@@ -37,9 +37,6 @@ final class ConsumerRpcs {
         registerReceives(rpcs);
         SettlementRpcs.register(rpcs);
         PullRpcs.register(rpcs);
-        rpcs.onNode(MessagingServiceGrpc.getSyncLiteSubscriptionMethod(), (call, request, outcome) -> {
-            throw new CodedException(Code.NOT_IMPLEMENTED, "RingMQ has no lite topics");
-        });
     }
 
     private void registerReceives(RpcRegistry rpcs) {
@@ -71,7 +68,7 @@ final class ConsumerRpcs {
                             QueryAssignmentResponse.Builder first = QueryAssignmentResponse.newBuilder();
                             first.addAssignmentsBuilder()
                                     .getMessageQueueBuilder()
-                                    .setId(group.orderly() ? 0 : PopRequest.ANY_QUEUE);
+                                    .setId(group.orderly() && group.lite().topic() == null ? 0 : PopRequest.ANY_QUEUE);
                             return List.of(first.build());
                         })));
         rpcs.onNode(

@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import apache.rocketmq.v2.TelemetryCommand;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.grpc.transport.GrpcConnection;
 import io.ringmq.broker.ring.ServedRing;
@@ -27,6 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * a node that forwards its calls. Thread-safe; compared by identity.
  */
 final class GrpcEndpoint implements ClientEndpoint {
+    private static final long NOTICE_TIMEOUT_MS = 3_000;
+
     private final String id;
     private final String key;
     private final Identity identity;
@@ -206,6 +209,13 @@ final class GrpcEndpoint implements ClientEndpoint {
     /** Does nothing, because gRPC consumers do not allocate queues among themselves. */
     @Override
     public void membersChanged(String group) {}
+
+    @Override
+    public void evictedFrom(String liteTopic) {
+        TelemetryCommand.Builder notice = TelemetryCommand.newBuilder();
+        notice.getNotifyUnsubscribeLiteCommandBuilder().setLiteTopic(liteTopic);
+        var unused = commands().send(notice.build(), NOTICE_TIMEOUT_MS);
+    }
 
     @Override
     public void checkTransaction(String ring, TransactionCheck check) {

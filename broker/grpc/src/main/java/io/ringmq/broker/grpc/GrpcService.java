@@ -57,7 +57,7 @@ public final class GrpcService implements AutoCloseable {
         new RouteRpcs(rpcs, routes, presence).register(rpcs);
         new SendRpcs(rpcs, routes, presence, runtime.random()).register(rpcs);
         ProducerRpcs.register(rpcs);
-        new ClientRpcs(rpcs, clients, presence, runtime).register(rpcs);
+        new ClientRpcs(rpcs, clients, presence, new LiteRpcs(rpcs, routes), runtime).register(rpcs);
         relayed = new RelayServer(rpcs, clients, relay, receives, runtime);
     }
 

@@ -111,6 +111,8 @@ final class MultiRingPolls {
             List<String> rings = parts.stream().map(Route.Part::ring).toList();
             if (rings.size() < 2 || !rings.contains(named) || !hasCapacityFor(rings.size())) {
                 atRing.run(call, request, outcome);
+            } else if (LiteRpcs.isLite(call.client().profile().settings().getClientType())) {
+                receiveInTurn(call, request, rings, outcome);
             } else {
                 new Poll(call, request, untilMs, outcome).start(first(named, parts), rings);
             }
@@ -122,6 +124,37 @@ final class MultiRingPolls {
                                 .filter(part -> part.readable() > 0)
                                 .toList()),
                         reason -> routed.done(List.of())));
+    }
+
+    /**
+     * Serves a consumer of lite topics, which cannot share a watch. It waits only at the first ring, where the sends go,
+     * after a look at the others. One of those that fails is passed over.
+     */
+    private void receiveInTurn(
+            GrpcCall call,
+            ReceiveMessageRequest request,
+            List<String> rings,
+            Outcome<List<ReceiveMessageResponse>> outcome) {
+        int last = rings.size() - 1;
+        ReceiveMessageRequest.Builder atLast = request.toBuilder();
+        atLast.getMessageQueueBuilder().getBrokerBuilder().setName(rings.get(last));
+        if (last == 0) {
+            atRing.run(call, atLast.build(), outcome);
+            return;
+        }
+        Runnable next = () -> outcome.guard(() -> receiveInTurn(call, request, rings.subList(0, last), outcome));
+        atRing.run(
+                call,
+                atLast.setLongPollingTimeout(Duration.getDefaultInstance()).build(),
+                Statuses.outcome(
+                        responses -> {
+                            if (hasMessages(responses)) {
+                                outcome.done(responses);
+                            } else {
+                                next.run();
+                            }
+                        },
+                        status -> next.run()));
     }
 
     private synchronized boolean hasCapacityFor(int more) {

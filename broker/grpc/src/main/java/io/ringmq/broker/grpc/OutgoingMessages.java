@@ -118,6 +118,7 @@ final class OutgoingMessages {
     private static void addOptional(SystemProperties.Builder system, Map<String, String> properties) {
         text(properties, PropertyNames.TAGS).ifPresent(system::setTag);
         text(properties, PropertyNames.SHARDING_KEY).ifPresent(system::setMessageGroup);
+        text(properties, PropertyNames.LITE_TOPIC).ifPresent(system::setLiteTopic);
         text(properties, PropertyNames.TRACE_CONTEXT).ifPresent(system::setTraceContext);
         text(properties, PropertyNames.PRIORITY)
                 .flatMap(OutgoingMessages::number)
@@ -159,6 +160,9 @@ final class OutgoingMessages {
     }
 
     private static MessageType type(Map<String, String> properties) {
+        if (properties.containsKey(PropertyNames.LITE_TOPIC)) {
+            return MessageType.LITE;
+        }
         if (Boolean.parseBoolean(properties.get(PropertyNames.TRAN_MSG))) {
             return MessageType.TRANSACTION;
         }

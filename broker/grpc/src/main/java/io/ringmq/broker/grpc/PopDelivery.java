@@ -74,7 +74,7 @@ final class PopDelivery {
         this.pop = pop;
         this.warnings = warnings;
         pops = call.feature(PopFeature.class);
-        filter = ConsumerRequests.tagPredicate(request.getFilterExpression(), pop.topic());
+        filter = pop.isLite() ? any -> true : ConsumerRequests.tagPredicate(request.getFilterExpression(), pop.topic());
         result.batches().forEach(this::read);
         responseBatch = new ResponseBatch(
                 call,
@@ -183,6 +183,7 @@ final class PopDelivery {
 
     private void stamp(Popped delivery, SystemProperties.Builder system) {
         system.setReceiptHandle(delivery.handle)
+                .setQueueOffset(delivery.receipt.offset())
                 .setDeliveryAttempt(OutgoingMessages.attempt(delivery.message, delivery.deliveries))
                 .setInvisibleDuration(Duration.newBuilder()
                         .setSeconds(pop.invisibleMs() / 1_000)

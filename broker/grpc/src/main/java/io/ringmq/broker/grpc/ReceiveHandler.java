@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
@@ -138,6 +139,10 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
         GroupConfig config = call.view().group(group);
         boolean inOrder = config != null && config.orderly();
         String topic = ResourceNames.consumableTopic(request.getMessageQueue().getTopic());
+        if ((config != null && config.lite().topic() != null)
+                || LiteRpcs.isLite(call.client().profile().settings().getClientType())) {
+            return litePop(call, request, config == null ? GroupConfig.of(group) : config, topic);
+        }
         // These clients cannot specify where a new group starts, and the tail of a compacted topic is of little use
         // without the earlier keys.
         boolean fromOldest = call.view().isCompacted(topic);
@@ -146,11 +151,8 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
                 topic,
                 inOrder && request.getAutoRenew() ? request.getMessageQueue().getId() : PopRequest.ANY_QUEUE,
                 ConsumerRequests.batchSize(request.getBatchSize()),
-                request.getAutoRenew()
-                        ? Renewal.INITIAL_INVISIBLE_MS
-                        : ConsumerRequests.invisibleMs(request.getInvisibleDuration(), 1),
-                ConsumerRequests.waitMs(
-                        request.hasLongPollingTimeout() ? request.getLongPollingTimeout() : null, call.remainingMs()),
+                invisibleMs(request),
+                waitMs(call, request),
                 fromOldest,
                 ConsumerRequests.filterType(request.getFilterExpression()),
                 request.getFilterExpression().getExpression(),
@@ -158,6 +160,35 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
                 true,
                 attemptId(request, inOrder),
                 request.getAutoRenew() ? call.client().clientId() : "");
+    }
+
+    /** A client whose settings are on another node is taken for a lite consumer, like its group. */
+    private PopRequest litePop(RingCall call, ReceiveMessageRequest request, GroupConfig group, String topic) {
+        ClientType type = call.client().profile().settings().getClientType();
+        call.feature(PopFeature.class).requireLiteLevel();
+        if (type == ClientType.PUSH_CONSUMER || type == ClientType.SIMPLE_CONSUMER) {
+            throw new CodedException(Code.FORBIDDEN, group.liteOnly());
+        }
+        return PopRequest.ofLiteTopics(
+                group.name(),
+                topic,
+                call.client().clientId(),
+                ConsumerRequests.batchSize(request.getBatchSize()),
+                invisibleMs(request),
+                waitMs(call, request),
+                attemptId(request, true),
+                request.getAutoRenew());
+    }
+
+    private static long invisibleMs(ReceiveMessageRequest request) {
+        return request.getAutoRenew()
+                ? Renewal.INITIAL_INVISIBLE_MS
+                : ConsumerRequests.invisibleMs(request.getInvisibleDuration(), 1);
+    }
+
+    private static long waitMs(RingCall call, ReceiveMessageRequest request) {
+        return ConsumerRequests.waitMs(
+                request.hasLongPollingTimeout() ? request.getLongPollingTimeout() : null, call.remainingMs());
     }
 
     /**

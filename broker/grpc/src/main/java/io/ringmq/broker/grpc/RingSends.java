@@ -8,6 +8,8 @@ import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.Status;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.compaction.RowLimits;
+import io.ringmq.broker.lite.LiteChecks;
+import io.ringmq.broker.lite.LiteFeature;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.send.SendRequest;
 import io.ringmq.broker.send.SendResult;
@@ -64,11 +66,27 @@ final class RingSends {
 
     /** Implements the {@link Handler}. If any message is illegal, the entire request is refused. */
     static void store(RingCall call, SendMessageRequest request, Outcome<List<SendResultEntry>> outcome) {
-        if (request.getMessagesList().stream().anyMatch(SentMessage::isGzip)) {
+        String topic = request.getMessages(0).getTopic().getName();
+        if (TopicTypes.of(request.getMessages(0).getSystemProperties()) == MessageType.LITE && !isParent(call, topic)) {
+            // This replica may not have applied the creation yet.
+            call.catchUp(outcome.after(current -> {
+                if (!isParent(call, topic)) {
+                    throw new CodedException(
+                            Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                            LiteChecks.notParent(
+                                    topic, call.view().topic(topic), call.view().featureLevel()));
+                }
+                call.startOnWorker(outcome, () -> begin(call, request, outcome));
+            }));
+        } else if (request.getMessagesList().stream().anyMatch(SentMessage::isGzip)) {
             call.startOnWorker(outcome, () -> begin(call, request, outcome));
         } else {
             begin(call, request, outcome);
         }
+    }
+
+    private static boolean isParent(RingCall call, String topic) {
+        return call.feature(LiteFeature.class).isParent(topic);
     }
 
     private static void begin(RingCall call, SendMessageRequest request, Outcome<List<SendResultEntry>> outcome) {

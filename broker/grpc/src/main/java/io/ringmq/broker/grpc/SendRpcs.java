@@ -126,7 +126,10 @@ final class SendRpcs {
             Message message = messages.get(index);
             String group = message.getSystemProperties().getMessageGroup();
             String ring = anyRing;
-            if (!group.isEmpty()) {
+            if (!message.getSystemProperties().getLiteTopic().isEmpty()) {
+                // A lite topic stays in one ring, whatever the other rings that have its parent.
+                ring = RingQueue.of(route.parts(), 0).ring;
+            } else if (!group.isEmpty()) {
                 // Hash as Apache RocketMQ's proxy does, so that a message group gets the same queue through either.
                 RingQueue queue = RingQueue.of(route.parts(), Hashing.consistentHash(group.hashCode(), queues));
                 ring = queue.ring;

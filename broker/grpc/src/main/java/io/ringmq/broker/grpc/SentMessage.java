@@ -7,6 +7,7 @@ import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.ringmq.broker.lite.LiteChecks;
 import io.ringmq.broker.message.BrokerProperties;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
@@ -42,9 +43,6 @@ record SentMessage(SystemProperties system, MessageType type, int sysFlag, Strin
      */
     static SentMessage of(Message message) {
         SystemProperties system = message.getSystemProperties();
-        if (!system.getLiteTopic().isEmpty() || system.getMessageType() == MessageType.LITE) {
-            throw new CodedException(Code.NOT_IMPLEMENTED, "RingMQ has no lite topics");
-        }
         ByteBuffer body = isGzip(message)
                 ? gunzip(message)
                 : message.getBody().asReadOnlyByteBuffer().slice();
@@ -149,6 +147,9 @@ record SentMessage(SystemProperties system, MessageType type, int sysFlag, Strin
     /** Adds the properties that determine when a message is delivered. */
     private static void addDeliveryProperties(
             StringBuilder out, SystemProperties system, MessageType type, String topic) {
+        if (type == MessageType.LITE) {
+            add(out, PropertyNames.LITE_TOPIC, liteTopic(system));
+        }
         if (type == MessageType.TRANSACTION) {
             add(out, PropertyNames.TRAN_MSG, "true");
             add(out, PropertyNames.PGROUP, topic);
@@ -179,6 +180,18 @@ record SentMessage(SystemProperties system, MessageType type, int sysFlag, Strin
             }
             add(out, PropertyNames.PRIORITY, Integer.toString(system.getPriority()));
         }
+    }
+
+    private static String liteTopic(SystemProperties system) {
+        if (system.getMessageType() == MessageType.TRANSACTION
+                || system.hasDeliveryTimestamp()
+                || system.hasPriority()
+                || !system.getMessageGroup().isEmpty()) {
+            throw new CodedException(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "a message of a lite topic has no message group, delivery time, priority or transaction");
+        }
+        return LiteChecks.requireName(system.getLiteTopic());
     }
 
     private static String text(String value, Code code, String what) {

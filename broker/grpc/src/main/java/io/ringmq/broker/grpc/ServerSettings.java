@@ -15,6 +15,7 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RetryPolicy.Exponential;
 import io.ringmq.broker.state.RetryPolicy.Listed;
 import io.ringmq.remoting.message.DelayLevels;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.transport.ThrottledLog;
 import java.nio.ByteBuffer;
@@ -50,10 +51,6 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
      * @throws CodedException if the client type is not supported, or a name is illegal
      */
     static Settings validate(Settings reported) {
-        if (reported.getClientType() == ClientType.LITE_PUSH_CONSUMER
-                || reported.getClientType() == ClientType.LITE_SIMPLE_CONSUMER) {
-            throw new CodedException(Code.NOT_IMPLEMENTED, "RingMQ has no lite topics");
-        }
         if (!reported.hasPublishing() && !reported.hasSubscription()) {
             throw new CodedException(Code.UNRECOGNIZED_CLIENT_TYPE, "the settings need 'publishing' or 'subscription'");
         }
@@ -104,7 +101,16 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
                 .setReceiveBatchSize(RECEIVE_BATCH)
                 .setLongPollingTimeout(duration(LONG_POLL_MS));
         settings.setBackoffPolicy(retries(group, call.client().language()));
-        if (!group.orderly()) {
+        if (LiteRpcs.isLite(settings.getClientType())) {
+            settings.getSubscriptionBuilder()
+                    .setLiteSubscriptionQuota(group.lite().quota())
+                    .setMaxLiteTopicSize(LiteTopics.MAX_NAME_CHARS);
+            if (!group.orderly() && settings.getClientType() == ClientType.LITE_PUSH_CONSUMER) {
+                warnings.warn("the push consumers of group " + name
+                        + " process the messages of a lite topic in parallel; for order run 'ringmq group change "
+                        + name + " --ordered'");
+            }
+        } else if (!group.orderly()) {
             ClientAnnouncer.topics(settings.build())
                     .filter(topic ->
                             TopicTypes.acceptedTypes(call.view().topic(topic)).equals(List.of(MessageType.FIFO)))

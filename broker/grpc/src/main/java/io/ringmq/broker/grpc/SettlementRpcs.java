@@ -200,7 +200,9 @@ final class SettlementRpcs {
             Outcome<List<ChangeInvisibleDurationResponse>> outcome) {
         GrpcReceiptHandle handle = handle(request.getReceiptHandle(), request.getGroup(), request.getTopic());
         ChangeInvisibleTimeOperation.Request change = new ChangeInvisibleTimeOperation.Request(
-                handle.receipt(), ConsumerRequests.invisibleMs(request.getInvisibleDuration(), 0));
+                handle.receipt(),
+                ConsumerRequests.invisibleMs(request.getInvisibleDuration(), 0),
+                request.getSuspend());
         Outcome<ChangeInvisibleTimeOperation.Result> responding = outcome.from(changed -> changeResponse(
                 Statuses.OK,
                 new GrpcReceiptHandle(handle.ring(), changed.receipt())

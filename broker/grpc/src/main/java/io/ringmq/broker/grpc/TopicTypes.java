@@ -43,7 +43,10 @@ final class TopicTypes {
 
     /** Derives the type from a message's properties, regardless of the type that its client names. */
     static MessageType of(SystemProperties message) {
-        if (message.getMessageType() == MessageType.TRANSACTION) {
+        if (message.getMessageType() == MessageType.LITE
+                || !message.getLiteTopic().isEmpty()) {
+            return MessageType.LITE;
+        } else if (message.getMessageType() == MessageType.TRANSACTION) {
             return MessageType.TRANSACTION;
         } else if (message.hasDeliveryTimestamp()) {
             return MessageType.DELAY;

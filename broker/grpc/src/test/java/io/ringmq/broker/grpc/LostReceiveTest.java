@@ -11,6 +11,7 @@ import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.Origin;
@@ -110,7 +111,21 @@ class LostReceiveTest {
     private void putGroup(boolean inOrder) {
         ring.propose(Records.putGroup(
                 new GroupConfig(
-                        "cg", true, true, true, inOrder, 1, 16, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                        "cg",
+                        true,
+                        true,
+                        true,
+                        inOrder,
+                        1,
+                        16,
+                        0,
+                        1,
+                        true,
+                        0,
+                        15,
+                        null,
+                        Priorities.FULL_FACTOR,
+                        LiteSettings.NONE),
                 false));
     }
 

@@ -28,6 +28,7 @@ import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.raft.stats.OldDataPacer;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.SysFlags;
 import io.ringmq.remoting.protocol.Command;
@@ -74,7 +75,21 @@ class ReceiveHandlerTest {
     private static ProposedRecord ordered(int maxRetries) {
         return Records.putGroup(
                 new GroupConfig(
-                        "cg", true, true, true, true, 1, maxRetries, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                        "cg",
+                        true,
+                        true,
+                        true,
+                        true,
+                        1,
+                        maxRetries,
+                        0,
+                        1,
+                        true,
+                        0,
+                        15,
+                        null,
+                        Priorities.FULL_FACTOR,
+                        LiteSettings.NONE),
                 false);
     }
 

@@ -32,6 +32,9 @@ public interface ClientEndpoint {
     /** Notifies a consumer that it must rebalance. The notification is dropped if the connection is closed. */
     void membersChanged(String group);
 
+    /** Tells a consumer that another has taken over one of its lite topics. Only gRPC clients have those. */
+    default void evictedFrom(String liteTopic) {}
+
     /**
      * Asks a producer to end a transaction, which it does with a separate request. The check is dropped if the
      * connection is closed.

@@ -93,6 +93,12 @@ public record Refusal(Reason reason, String text, @Nullable String leader) imple
         /** The ring no longer has the state of this idempotent producer. */
         UNKNOWN_PRODUCER,
         /** The idempotent producer has abandoned this send. */
-        GIVEN_UP
+        GIVEN_UP,
+        /** The name of a lite topic is missing or invalid. */
+        ILLEGAL_LITE_TOPIC,
+        /** The budget has no space for another lite topic. */
+        TOO_MANY_LITE_TOPICS,
+        /** A quota or a budget allows no further subscription to a lite topic. */
+        TOO_MANY_SUBSCRIPTIONS
     }
 }

@@ -95,9 +95,10 @@ public final class RefusalCodec {
     public static int codeOf(Reason reason) {
         return switch (reason) {
             case FAILED, BAD_REQUEST, UNKNOWN_TRANSACTION, WRONG_GROUP, WRONG_POSITION -> ResponseCode.SYSTEM_ERROR;
-            case BUSY, EXPIRED, OVER_BUDGET -> ResponseCode.SYSTEM_BUSY;
+            case BUSY, EXPIRED, OVER_BUDGET, TOO_MANY_LITE_TOPICS -> ResponseCode.SYSTEM_BUSY;
             case UNSUPPORTED, FEATURE_LEVEL -> ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
-            case ILLEGAL_MESSAGE, ILLEGAL_TIME, TOO_LARGE, ILLEGAL_QUEUE -> ResponseCode.MESSAGE_ILLEGAL;
+            case ILLEGAL_MESSAGE, ILLEGAL_TIME, TOO_LARGE, ILLEGAL_QUEUE, ILLEGAL_LITE_TOPIC ->
+                ResponseCode.MESSAGE_ILLEGAL;
             case UNAVAILABLE, NOT_LEADER, NO_ROOM, OVER_QUOTA, DAMAGED -> ResponseCode.SERVICE_NOT_AVAILABLE;
             case FORBIDDEN, NO_RIGHT -> ResponseCode.NO_PERMISSION;
             case UNKNOWN_TOPIC -> ResponseCode.TOPIC_NOT_EXIST;
@@ -114,6 +115,7 @@ public final class RefusalCodec {
             case FLOW_CONTROL -> ResponseCode.FLOW_CONTROL;
             case ILLEGAL_STATE -> ResponseCode.ILLEGAL_OPERATION;
             case UNKNOWN_PRODUCER -> ResponseCode.UNKNOWN_PRODUCER;
+            case TOO_MANY_SUBSCRIPTIONS -> ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED;
             case GIVEN_UP -> ResponseCode.SEND_GIVEN_UP;
         };
     }

@@ -5,6 +5,7 @@ import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.ExpiredProgress;
 import io.ringmq.broker.state.Lag;
+import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
@@ -107,6 +108,12 @@ record BacklogRows(
     }
 
     private long unconsumed(String group, String topic, int queueId) {
+        LiteProgress lite = view.liteProgress(group, topic);
+        if (lite != null) {
+            // The group may yet subscribe to the lite topics that it has never read.
+            long from = lite.unconsumed() > lite.lag() ? 0 : lite.firstUnfinished();
+            return Math.min(lite.unconsumed(), droppedFrom(topic, queueId, from));
+        }
         Lag lag = view.lag(group, topic, queueId);
         return lag.messages() == 0
                 ? 0

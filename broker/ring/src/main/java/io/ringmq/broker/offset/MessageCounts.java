@@ -4,6 +4,7 @@ import io.ringmq.broker.message.FencedRetries;
 import io.ringmq.broker.message.Retry;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.LagTopics;
+import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.broker.state.PopProgress;
 import io.ringmq.broker.state.RetryFence;
 import io.ringmq.broker.state.RetryFences;
@@ -110,6 +111,10 @@ public final class MessageCounts {
     /** Returns the number of messages in a queue that a group has not finished, whether waiting or in flight. */
     public long lag(String group, String topic, Lag lag) {
         int queueId = lag.queueId();
+        LiteProgress lite = view.liteProgress(group, topic);
+        if (lite != null) {
+            return Math.min(lite.lag(), between(topic, queueId, lag.next(), lag.maxOffset()));
+        }
         PopProgress popped = view.popProgress(group, topic, queueId);
         long messages = popped == null
                 ? between(topic, queueId, lag.next(), lag.maxOffset())

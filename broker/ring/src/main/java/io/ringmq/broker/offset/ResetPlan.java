@@ -85,6 +85,14 @@ public final class ResetPlan {
 
     private Move move(int queueId, long to) {
         Lag lag = view.lag(group, topic, queueId);
+        if (view.liteProgress(group, topic) != null) {
+            // Finished and unfinished messages of lite topics are mixed in their parent, so both counts are upper
+            // bounds.
+            long unfinished = counts.lag(group, topic, lag);
+            long skipped = Math.min(unfinished, counts.between(topic, queueId, lag.next(), to));
+            long after = counts.between(topic, queueId, to, lag.maxOffset());
+            return new Move(queueId, to, Math.max(0, after - (unfinished - skipped)), skipped);
+        }
         PopProgress popped = view.popProgress(group, topic, queueId);
         long deliveredTo = popped == null ? lag.next() : popped.endOffset();
         long dropped = popped == null

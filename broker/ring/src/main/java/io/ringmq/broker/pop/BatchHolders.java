@@ -38,8 +38,7 @@ final class BatchHolders {
     }
 
     /** Writes the header of a stored batch. Without a holder, it uses the format of feature level 1. */
-    static PayloadWriter writeHeader(String holder) {
-        PayloadWriter out = new PayloadWriter();
+    static PayloadWriter writeHeader(PayloadWriter out, String holder) {
         return holder.isEmpty()
                 ? out.putByte(VERSION)
                 : out.putByte(VERSION_WITH_HOLDER).putText(holder);

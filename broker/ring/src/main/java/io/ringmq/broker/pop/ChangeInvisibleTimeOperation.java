@@ -5,6 +5,7 @@ import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.broker.state.StateCommand;
 import java.util.List;
 
 /** Changes the invisible time of a popped message, on the leader. Never blocks. */
@@ -22,8 +23,13 @@ public final class ChangeInvisibleTimeOperation
      * redelivery.
      *
      * @param invisibleMs the new invisible time, counted from now; 0 releases the message
+     * @param suspends for a lite topic, whether the time applies to the whole batch, and the attempt does not count
      */
-    public record Request(PopReceipt receipt, long invisibleMs) {}
+    public record Request(PopReceipt receipt, long invisibleMs, boolean suspends) {
+        public Request(PopReceipt receipt, long invisibleMs) {
+            this(receipt, invisibleMs, false);
+        }
+    }
 
     /**
      * The result of changing the invisible time.
@@ -62,8 +68,10 @@ public final class ChangeInvisibleTimeOperation
                 deliveryId.inOrder() ? selector.nowInOrderMs(batch.queue()) : times.nextMsAfter(deliveryId.popTimeMs());
         PopCommand.Change change =
                 new PopCommand.Change(batch, receipt.offset(), nowMs, request.invisibleMs(), deliveryId.inOrder());
+        StateCommand command =
+                request.suspends() && batch.queue().isVirtual() ? new LitePopCommand.Suspend(change) : change;
         proposals.propose(
-                call, List.of(change.toRecord()), outcome.from(results -> toResult(receipt, change, results.get(0))));
+                call, List.of(command.toRecord()), outcome.from(results -> toResult(receipt, change, results.get(0))));
     }
 
     private Result toResult(PopReceipt receipt, PopCommand.Change change, ApplyResult result) {

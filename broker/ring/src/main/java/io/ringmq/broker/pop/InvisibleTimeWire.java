@@ -26,6 +26,7 @@ final class InvisibleTimeWire
     private static final String HOLDER = "holder";
     private static final String DEAD_LETTER = "deadLetter";
     private static final String LOST = "lost";
+    private static final String SUSPEND = "suspend";
 
     private final ReceiptWire receipts;
 
@@ -96,7 +97,10 @@ final class InvisibleTimeWire
                 header.queueId(),
                 header.offset(),
                 ReceiptWire.parse(header.extraInfo()));
-        return new ChangeInvisibleTimeOperation.Request(receipt, header.invisibleMs());
+        return new ChangeInvisibleTimeOperation.Request(
+                receipt,
+                header.invisibleMs(),
+                Boolean.parseBoolean(request.fields().get(SUSPEND)));
     }
 
     private static Command response(Command request, ChangeInvisibleTimeOperation.Result changed) {
@@ -112,7 +116,7 @@ final class InvisibleTimeWire
     public Command request(ChangeInvisibleTimeOperation.Request change) {
         PopReceipt receipt = change.receipt();
         DeliveryId deliveryId = receipt.deliveryId();
-        return Command.request(
+        Command request = Command.request(
                 RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
                 new ChangeInvisibleTimeHeader(
                         deliveryId.group(),
@@ -121,6 +125,7 @@ final class InvisibleTimeWire
                         receipts.encode(receipt, 0),
                         receipt.offset(),
                         change.invisibleMs()));
+        return change.suspends() ? request.withField(SUSPEND, "true") : request;
     }
 
     @Override

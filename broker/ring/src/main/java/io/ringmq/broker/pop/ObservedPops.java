@@ -15,7 +15,7 @@ record ObservedPops(Operation<PopRequest, PopResult> pops, OffsetView offsets, C
     public void run(Call call, PopRequest request, Outcome<PopResult> outcome) {
         pops.run(call, request, outcome.after(result -> {
             activity.pops(call, request.group());
-            if (result instanceof PopResult.Popped popped) {
+            if (result instanceof PopResult.Popped popped && !request.isLite()) {
                 popped.batches()
                         .forEach(batch ->
                                 record(call, batch.deliveryId(), batch.offsets().get(0)));

@@ -230,8 +230,36 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
         return new OrderedBatch(attemptId, popTimeMs, startMs, changed, holder);
     }
 
+    /** Returns the batch without a holder, and with one new end for the invisible times of all its messages. */
+    OrderedBatch suspendedUntil(long atMs) {
+        return new OrderedBatch(
+                attemptId,
+                popTimeMs,
+                startMs,
+                messages.stream().map(message -> message.visibleAt(atMs)).toList(),
+                "");
+    }
+
+    /**
+     * Returns the deliveries of the messages from an offset on, once this batch has ended.
+     *
+     * @param counts whether this delivery counts. It never does for messages that were withheld
+     */
+    List<Integer> deliveriesFrom(long offset, boolean counts) {
+        int beforeWithheld = countBeforeWithheld(offset);
+        long withheldFrom = beforeWithheld == 0 ? Long.MAX_VALUE : offset + beforeWithheld;
+        return messages.stream()
+                .filter(message -> message.offset >= offset)
+                .map(message -> message.deliveries + (counts && message.offset < withheldFrom ? 1 : 0))
+                .toList();
+    }
+
     byte[] encode() {
-        PayloadWriter out = BatchHolders.writeHeader(holder)
+        return write(new PayloadWriter()).toBytes();
+    }
+
+    PayloadWriter write(PayloadWriter out) {
+        BatchHolders.writeHeader(out, holder)
                 .putText(attemptId)
                 .putLong(popTimeMs)
                 .putInt(messages.size());
@@ -239,21 +267,24 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
                 .putBoolean(message.acknowledged)
                 .putInt(message.deliveries)
                 .putLong(message.visibleMs));
-        return (startMs == popTimeMs ? out : out.putLong(startMs)).toBytes();
+        return startMs == popTimeMs ? out : out.putLong(startMs);
     }
 
     static OrderedBatch decode(byte[] value) {
-        return PayloadReader.readAll("messages popped in order", ByteBuffer.wrap(value), in -> {
-            String holder = BatchHolders.readHeader(in);
-            String attemptId = in.getText();
-            long popTimeMs = in.getLong();
-            int count = in.getCount(MESSAGE_BYTES);
-            List<Message> messages = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                messages.add(new Message(in.getLong(), in.getBoolean(), in.getInt(), in.getLong()));
-            }
-            return new OrderedBatch(attemptId, popTimeMs, in.hasMore() ? in.getLong() : popTimeMs, messages, holder);
-        });
+        return PayloadReader.readAll("messages popped in order", ByteBuffer.wrap(value), OrderedBatch::read);
+    }
+
+    /** Reads a batch that extends to the end of the input. */
+    static OrderedBatch read(PayloadReader in) {
+        String holder = BatchHolders.readHeader(in);
+        String attemptId = in.getText();
+        long popTimeMs = in.getLong();
+        int count = in.getCount(MESSAGE_BYTES);
+        List<Message> messages = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            messages.add(new Message(in.getLong(), in.getBoolean(), in.getInt(), in.getLong()));
+        }
+        return new OrderedBatch(attemptId, popTimeMs, in.hasMore() ? in.getLong() : popTimeMs, messages, holder);
     }
 
     /** Returns whether a pop time must have been read from a wrong clock. */

@@ -16,14 +16,21 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
     private final PopChecks checks;
     private final FilterCompiler filters;
     private final PopService service;
+    private final LitePopService lite;
     private final PopLimits limits;
     private final RetryMigrator handover;
 
     PopAdmission(
-            PopChecks checks, FilterCompiler filters, PopService service, PopLimits limits, RetryMigrator handover) {
+            PopChecks checks,
+            FilterCompiler filters,
+            PopService service,
+            LitePopService lite,
+            PopLimits limits,
+            RetryMigrator handover) {
         this.checks = checks;
         this.filters = filters;
         this.service = service;
+        this.lite = lite;
         this.limits = limits;
         this.handover = handover;
     }
@@ -33,6 +40,10 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
         check(request);
         MessageFilter filter = filters.compile(request.topic(), request.filterType(), request.filter());
         long holdMs = Math.max(0, Math.min(request.waitMs(), Math.min(limits.maxHoldMs(), call.remainingMs())));
+        if (request.isLite()) {
+            lite.serve(call, request, outcome, holdMs);
+            return;
+        }
         if (!request.inOrder() && !TopicNames.isRetry(request.topic())) {
             handover.popping(request.group());
         }
@@ -43,6 +54,9 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
         PopChecks.requireAttempt(request.attemptId());
         if (!request.holder().isEmpty()) {
             PopChecks.requireClientId(request.holder());
+        }
+        if (request.isLite()) {
+            PopChecks.requireLite(request);
         }
         if (request.maxMessages() < 1 || request.maxMessages() > PopLimits.MAX_MESSAGES) {
             throw PopChecks.invalid(

@@ -99,6 +99,19 @@ final class PopBudgets {
         return withQueueCost(user, take.queue(), (fromReserve ? cost.fromReserve() : cost).attachTo(record));
     }
 
+    /** Returns the record of a take from lite topics with its cost attached. */
+    ProposedRecord withCost(@Nullable String user, LitePopCommand.Take take) {
+        long holder = take.held() ? PopUsage.ofHolder(take.clientId()) : 0;
+        long bytes = take.parts().stream()
+                .filter(part -> !part.positions().isEmpty())
+                .mapToLong(part -> PopUsage.ofMessages(part.positions().size(), take.attemptId())
+                        + LiteBatches.heapBytes(
+                                take.group(), part.name(), part.positions().size())
+                        + holder)
+                .sum();
+        return messages.cost(user, take.group(), bytes).attachTo(take.toRecord());
+    }
+
     /**
      * Returns the record of a renewal with its cost attached. It may use the reserve, because the holder belongs to
      * messages that were already popped.

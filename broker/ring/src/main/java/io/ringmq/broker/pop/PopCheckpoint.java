@@ -110,8 +110,9 @@ record PopCheckpoint(PopBatch batch, long startMs, long invisibleMs, long resolv
     }
 
     byte[] encode() {
-        PayloadWriter out =
-                BatchHolders.writeHeader(holder).putLong(invisibleMs).putLong(resolved);
+        PayloadWriter out = BatchHolders.writeHeader(new PayloadWriter(), holder)
+                .putLong(invisibleMs)
+                .putLong(resolved);
         PopBatch.writeOffsets(out, batch.startOffset(), offsets);
         return (startMs == batch.popTimeMs() ? out : out.putLong(startMs)).toBytes();
     }

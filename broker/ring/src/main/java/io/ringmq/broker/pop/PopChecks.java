@@ -11,6 +11,7 @@ import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.TopicResolver;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.LiteTopics;
 import org.jspecify.annotations.Nullable;
 
 /** Validates requests about popped messages. A requirement throws a {@link RefusedException} if it fails. */
@@ -43,6 +44,9 @@ final class PopChecks {
     void requireQueue(String group, String topic, int queueId) {
         requireGroupName(group);
         TopicConfig config = requireTopic(topic);
+        if (GroupQueue.isVirtual(queueId) && LiteTopics.requestsParent(config.attributes())) {
+            return;
+        }
         if (queueId < config.readQueues() || view.maxOffset(topic, queueId) <= 0) {
             requireQueue(config, queueId, Reason.ILLEGAL_QUEUE);
         }
@@ -85,13 +89,24 @@ final class PopChecks {
         }
     }
 
-    /** Returns the refusal of a pop that was built for an unordered group that has become ordered, or else null. */
+    /** Returns the refusal of a pop that does not fit the settings of its group, which may just have changed, or else null. */
     @Nullable
     Refusal orderRefusal(PopRequest pop) {
-        GroupConfig group = pop.followsGroup() && !pop.inOrder() ? view.group(pop.group()) : null;
-        return group != null && group.orderly()
+        GroupConfig group = view.group(pop.group());
+        if (group != null && !pop.isLite() && group.lite().topic() != null) {
+            return new Refusal(pop.followsGroup() ? Reason.STALE_SUBSCRIPTION : Reason.FORBIDDEN, group.liteOnly());
+        }
+        return group != null && group.orderly() && pop.followsGroup() && !pop.inOrder()
                 ? new Refusal(Reason.STALE_SUBSCRIPTION, "group " + pop.group() + " has just become ordered; try again")
                 : null;
+    }
+
+    /** Checks that a pop from lite topics is {@linkplain PopRequest#ofLiteTopics as the gRPC adapter builds it}. */
+    static void requireLite(PopRequest pop) {
+        requireClientId(pop.subscriber());
+        if (!pop.inOrder() || !(pop.holder().isEmpty() || pop.holder().equals(pop.subscriber()))) {
+            throw invalid("lite topics are popped in order, and only their subscriber can hold the messages");
+        }
     }
 
     /** Returns the topic, after checking that it exists and is readable. */

@@ -9,6 +9,7 @@ import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.forward.LeaderForwarder;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.group.GroupWire;
+import io.ringmq.broker.lite.LiteState;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.FeatureLevelGuard;
@@ -29,6 +30,8 @@ import java.util.List;
  */
 public final class PopFeature implements Feature.ArrivalListener {
     private final PopPolling polling;
+    private final LitePolling litePolling;
+    private final LitePopService lite;
     private final RevivalScheduler revival;
     private final RetryMigrator handover;
     private final PopClock times;
@@ -52,6 +55,7 @@ public final class PopFeature implements Feature.ArrivalListener {
     public PopFeature(
             RingServices ring,
             PopState pops,
+            LiteState liteTopics,
             MessageRecords records,
             GroupMembers membership,
             FilterCompiler filters,
@@ -65,8 +69,9 @@ public final class PopFeature implements Feature.ArrivalListener {
         forwarder = ring.forwarder();
         this.membership = membership;
         polling = new PopPolling(waiting, runtime.timer(), runtime.workers());
+        litePolling = new LitePolling(liteTopics.view(), waiting, runtime);
         levels = proposals.levels();
-        RevivalRecords revived = new RevivalRecords(view, stored, records, topics);
+        RevivalRecords revived = new RevivalRecords(view, pops.lite(), stored, records, topics);
         revival = new RevivalScheduler(proposals, pops, revived, runtime);
         times = new PopClock(proposals.clock(), runtime.uptimeMs());
         PopBudgets budgets =
@@ -77,24 +82,18 @@ public final class PopFeature implements Feature.ArrivalListener {
         checks = new PopChecks(proposals, view, topics);
         PopSelector selector = new PopSelector(view, pops, stored, ring.group().log()::endOffset, limits, times);
         PopReader reader = new PopReader(stored, ring.traffic());
-        PopReplays replays = new PopReplays(proposals, pops, view, reader, polling, times);
-        PopService service = new PopService(
-                proposals,
-                ring.rights(),
-                ring.throttle(),
-                checks,
-                budgets,
-                pops,
-                selector,
-                reader,
-                polling,
-                times,
-                revival,
-                replays,
-                runtime);
+        PopReplays replays = new PopReplays(proposals, pops, view, reader, polling, litePolling, times);
+        lite = new LitePopService(
+                ring,
+                liteTopics,
+                pops.lite(),
+                litePolling,
+                new LitePopService.Shared(budgets, reader, times, replays, limits));
+        PopService service =
+                new PopService(ring, checks, budgets, pops, selector, reader, polling, times, revival, replays);
         receipts = new ReceiptWire(ring.identity().ringName(), view);
         this.pops = new ObservedPops(
-                new PopAdmission(checks, filters, service, limits, handover),
+                new PopAdmission(checks, filters, service, lite, limits, handover),
                 view,
                 ring.traffic().consumers());
         acks = new Acknowledgements(
@@ -182,6 +181,11 @@ public final class PopFeature implements Feature.ArrivalListener {
         levels.require(RecordType.POP_RENEW);
     }
 
+    /** Refuses with FEATURE_LEVEL unless the ring has lite topics. An earlier release would serve their pop as an ordinary one. */
+    public void requireLiteLevel() {
+        levels.require(RecordType.LITE_TAKE);
+    }
+
     @Override
     public void register(FeatureHandlers table) {
         table.on(
@@ -205,12 +209,14 @@ public final class PopFeature implements Feature.ArrivalListener {
         revival.leaderStarted();
         releases.leaderStarted();
         handover.leaderStarted();
+        lite.leaderStarted();
     }
 
     /** Wakes the waiting pops, so that they are redirected to the leader. */
     @Override
     public void leaderElsewhere() {
         polling.wakeAll();
+        litePolling.wakeAll();
         times.clear();
         releases.leaderElsewhere();
     }
@@ -223,6 +229,7 @@ public final class PopFeature implements Feature.ArrivalListener {
     @Override
     public void disconnected(ClientEndpoint endpoint) {
         polling.disconnected(endpoint);
+        litePolling.disconnected(endpoint);
     }
 
     @Override

@@ -12,12 +12,14 @@ import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ final class PopReplays {
     private final RingView view;
     private final PopReader reader;
     private final PopPolling polling;
+    private final LitePolling litePolling;
     private final PopClock times;
     private final OutageTracker outages;
 
@@ -50,12 +53,19 @@ final class PopReplays {
     private volatile Map<Holder, List<HeldBatch>> overdue = Map.of();
 
     PopReplays(
-            Proposals proposals, PopState pops, RingView view, PopReader reader, PopPolling polling, PopClock times) {
+            Proposals proposals,
+            PopState pops,
+            RingView view,
+            PopReader reader,
+            PopPolling polling,
+            LitePolling litePolling,
+            PopClock times) {
         this.proposals = proposals;
         this.pops = pops;
         this.view = view;
         this.reader = reader;
         this.polling = polling;
+        this.litePolling = litePolling;
         this.times = times;
         outages = new OutageTracker(times.monotonicMs());
     }
@@ -131,12 +141,18 @@ final class PopReplays {
         Set<HeldBatch> known = new HashSet<>();
         overdue.values().forEach(known::addAll);
         overdue = found;
-        found.values().stream()
-                .flatMap(List::stream)
+        Set<GroupQueue> queues = new LinkedHashSet<>();
+        found.forEach((holder, batches) -> batches.stream()
                 .filter(held -> !known.contains(held) || nowMs - dueMs.getOrDefault(held, nowMs) < WAKE_PERIOD_MS)
                 .map(held -> held.batch().queue())
-                .distinct()
-                .forEach(polling::wakeEach);
+                .forEach(queue -> {
+                    if (queue.isVirtual()) {
+                        litePolling.wakeEach(holder.group(), holder.clientId());
+                    } else {
+                        queues.add(queue);
+                    }
+                }));
+        queues.forEach(polling::wakeEach);
     }
 
     /**
@@ -206,6 +222,9 @@ final class PopReplays {
      * consumer has given up, and the other call may have delivered them.
      */
     private @Nullable HeldBatch repeatedBy(PopRequest request) {
+        if (request.isLite()) {
+            return repeatedByLite(request);
+        }
         OrderedBatch ordered = ofAttempt(request);
         if (ordered == null) {
             return null;
@@ -214,6 +233,21 @@ final class PopReplays {
         long invisibleMs = isRenewed ? Renewal.MAX_INVISIBLE_MS : Renewal.UNCONFIRMED_MS;
         PopBatch batch = new PopBatch(queueOf(request), ordered.firstInFlight(), ordered.popTimeMs());
         return ordered.inFlightFor(invisibleMs).isEmpty() ? null : new HeldBatch(batch, true, invisibleMs);
+    }
+
+    /** An attempt at lite topics may have taken many batches. This returns one, and makes the others due. */
+    private @Nullable HeldBatch repeatedByLite(PopRequest request) {
+        HeldBatch first = null;
+        for (HeldBatch held : holders().all().getOrDefault(new Holder(request.group(), request.holder()), Set.of())) {
+            OrderedBatch ordered = held.invisibleMs() == Renewal.UNCONFIRMED_MS
+                    ? pops.orderedBatch(held.batch().queue())
+                    : null;
+            if (ordered != null && ordered.belongsTo(request.attempt())) {
+                first = first == null ? held : first;
+                dueMs.put(held, nowMs());
+            }
+        }
+        return first;
     }
 
     private @Nullable OrderedBatch ofAttempt(PopRequest request) {
@@ -248,7 +282,7 @@ final class PopReplays {
         boolean isOfTopic = queue.topic().equals(request.topic())
                 ? request.queueId() == PopRequest.ANY_QUEUE || request.queueId() == queue.queueId()
                 : queue.topic().equals(PopTopics.retry(request.group(), request.topic()));
-        return isOfTopic && held.inOrder() == request.inOrder();
+        return isOfTopic && held.inOrder() == request.inOrder() && queue.isVirtual() == request.isLite();
     }
 
     /** Returns the offsets of a batch that have a holder but may not have reached it. */
@@ -273,10 +307,8 @@ final class PopReplays {
     /** Selects those of the messages that are still in their queue. */
     private PopSelection select(HeldBatch held, List<Long> offsets) {
         GroupQueue queue = held.batch().queue();
-        List<QueueEntry> entries = offsets.stream()
-                .flatMap(offset -> view.read(queue.topic(), queue.queueId(), offset, 1).stream()
-                        .filter(entry -> entry.queueOffset() == offset))
-                .toList();
+        List<QueueEntry> entries =
+                offsets.stream().flatMap(offset -> entryAt(queue, offset)).toList();
         OrderedBatch ordered = held.inOrder() ? pops.orderedBatch(queue) : null;
         List<Integer> deliveries = ordered == null
                 ? List.of()
@@ -284,6 +316,16 @@ final class PopReplays {
                         .map(entry -> ordered.deliveries(entry.queueOffset()))
                         .toList();
         return new PopSelection(queue, -1, -1, entries, 0, deliveries);
+    }
+
+    private Stream<QueueEntry> entryAt(GroupQueue queue, long offset) {
+        if (queue.isVirtual()) {
+            return Stream.ofNullable(LiteSelector.entryAt(
+                            view, queue.topic(), pops.lite().position(queue, offset)))
+                    .map(entry -> LiteSelector.renumbered(entry, offset));
+        }
+        return view.read(queue.topic(), queue.queueId(), offset, 1).stream()
+                .filter(entry -> entry.queueOffset() == offset);
     }
 
     /**

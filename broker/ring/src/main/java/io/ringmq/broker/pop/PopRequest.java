@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param attemptId the id of an ordered pop; a retry with the same id gets the same messages
  * @param holder the client id of a consumer that holds the messages for as long as it is alive (see {@link Renewal});
  *     otherwise empty
+ * @param subscriber the client id of a consumer of lite topics; empty for an ordinary pop
  */
 public record PopRequest(
         String group,
@@ -29,8 +30,76 @@ public record PopRequest(
         boolean inOrder,
         boolean followsGroup,
         @Nullable String attemptId,
-        String holder) {
+        String holder,
+        String subscriber) {
     public static final int ANY_QUEUE = -1;
+
+    /** Creates an ordinary pop. */
+    public PopRequest(
+            String group,
+            String topic,
+            int queueId,
+            int maxMessages,
+            long invisibleMs,
+            long waitMs,
+            boolean fromOldest,
+            @Nullable String filterType,
+            @Nullable String filter,
+            boolean inOrder,
+            boolean followsGroup,
+            @Nullable String attemptId,
+            String holder) {
+        this(
+                group,
+                topic,
+                queueId,
+                maxMessages,
+                invisibleMs,
+                waitMs,
+                fromOldest,
+                filterType,
+                filter,
+                inOrder,
+                followsGroup,
+                attemptId,
+                holder,
+                "");
+    }
+
+    /**
+     * Returns a pop from the lite topics of a client.
+     *
+     * @param holds whether the client is the holder of the messages
+     */
+    public static PopRequest ofLiteTopics(
+            String group,
+            String parent,
+            String clientId,
+            int maxMessages,
+            long invisibleMs,
+            long waitMs,
+            @Nullable String attemptId,
+            boolean holds) {
+        return new PopRequest(
+                group,
+                parent,
+                ANY_QUEUE,
+                maxMessages,
+                invisibleMs,
+                waitMs,
+                true,
+                null,
+                null,
+                true,
+                true,
+                attemptId,
+                holds ? clientId : "",
+                clientId);
+    }
+
+    public boolean isLite() {
+        return !subscriber.isEmpty();
+    }
 
     /** Returns the attempt id as stored in the log: empty if there is none or the pop is not ordered. */
     String attempt() {

@@ -13,6 +13,7 @@ import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.quota.Delivery;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.runtime.RingRuntime;
+import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.time.Moderation;
@@ -72,9 +73,7 @@ final class PopService {
     private final Set<GroupQueue> claimedQueues = ConcurrentHashMap.newKeySet();
 
     PopService(
-            Proposals proposals,
-            TopicRights rights,
-            Throttle throttle,
+            RingServices ring,
             PopChecks checks,
             PopBudgets budgets,
             PopView pops,
@@ -83,11 +82,10 @@ final class PopService {
             PopPolling polling,
             PopClock times,
             RevivalScheduler revival,
-            PopReplays replays,
-            RingRuntime runtime) {
-        this.proposals = proposals;
-        this.rights = rights;
-        this.throttle = throttle;
+            PopReplays replays) {
+        this.proposals = ring.proposals();
+        this.rights = ring.rights();
+        this.throttle = ring.throttle();
         this.checks = checks;
         this.budgets = budgets;
         this.pops = pops;
@@ -97,7 +95,7 @@ final class PopService {
         this.times = times;
         this.revival = revival;
         this.replays = replays;
-        this.runtime = runtime;
+        this.runtime = ring.runtime();
     }
 
     void serve(Call call, PopRequest request, Outcome<PopResult> outcome, MessageFilter filter, long holdMs) {
@@ -135,7 +133,7 @@ final class PopService {
                 Math.min(selector.limits().maxBytes(), pop.delivery().maxBytes()));
         if (chosen.isEmpty()) {
             waitOrRespond(pop);
-        } else if (pop.delivery().admit(selectionOf(pop, chosen), new HeldPop(pop, chosen))) {
+        } else if (pop.delivery().admit(selectionOfAll(pop, chosen), new HeldPop(pop, chosen))) {
             long popTimeMs = popTimeMs(chosen);
             try {
                 proposals.propose(
@@ -147,16 +145,23 @@ final class PopService {
         }
     }
 
-    private static Delivery.Selection selectionOf(PendingPop pop, List<PopSelection> chosen) {
-        int messages = 0;
+    private static Delivery.Selection selectionOfAll(PendingPop pop, List<PopSelection> chosen) {
+        return selectionOf(
+                pop,
+                chosen.size() == 1
+                        ? chosen.get(0).entries()
+                        : chosen.stream()
+                                .flatMap(each -> each.entries().stream())
+                                .toList());
+    }
+
+    static Delivery.Selection selectionOf(PendingPop pop, List<QueueEntry> entries) {
+        int messages = entries.size();
         int bytes = 0;
         QueueEntry oldest = null;
-        for (PopSelection each : chosen) {
-            for (QueueEntry entry : each.entries()) {
-                messages++;
-                bytes += entry.sizeBytes();
-                oldest = oldest == null || entry.physicalOffset() < oldest.physicalOffset() ? entry : oldest;
-            }
+        for (QueueEntry entry : entries) {
+            bytes += entry.sizeBytes();
+            oldest = oldest == null || entry.physicalOffset() < oldest.physicalOffset() ? entry : oldest;
         }
         return new Delivery.Selection(pop.request().queueId(), messages, bytes, withHandles(pop, bytes), oldest);
     }
@@ -343,6 +348,15 @@ final class PopService {
         wakeIfMore(request.group(), request.topic(), queues);
     }
 
+    /** Completes a pop that the gate does not let deliver. */
+    static void giveUp(PendingPop pop, Delivery.Obstacle obstacle) {
+        switch (obstacle) {
+            case NO_MEMORY -> pop.outcome().done(Empty.NO_MEMORY);
+            case OVER_QUOTA -> pop.outcome().done(pop.request().waitMs() <= 0 ? Empty.NO_MATCH : Empty.TIMED_OUT);
+            case TOO_MANY_WAITING -> pop.outcome().refused(FULL);
+        }
+    }
+
     /** A pop that may have to wait. It has taken nothing, so other pops may take its messages meanwhile. */
     private final class HeldPop implements Delivery.Reader, WaitingRequests.Held {
         private final PendingPop pop;
@@ -370,11 +384,7 @@ final class PopService {
 
         @Override
         public void giveUp(Delivery.Obstacle obstacle) {
-            switch (obstacle) {
-                case NO_MEMORY -> pop.outcome().done(Empty.NO_MEMORY);
-                case OVER_QUOTA -> pop.outcome().done(pop.request().waitMs() <= 0 ? Empty.NO_MATCH : Empty.TIMED_OUT);
-                case TOO_MANY_WAITING -> pop.outcome().refused(FULL);
-            }
+            PopService.giveUp(pop, obstacle);
         }
 
         @Override
@@ -396,7 +406,7 @@ final class PopService {
         /** An ordered pop does not wait, because it may be the only one that consumes its queue. */
         @Override
         public boolean awaitMore(long maxDelayMs) {
-            Delivery.Selection all = selectionOf(pop, chosen);
+            Delivery.Selection all = selectionOfAll(pop, chosen);
             return !pop.request().inOrder()
                     && chosen.stream().noneMatch(each -> each.remaining() > 0)
                     && Moderation.missing(

@@ -1,5 +1,6 @@
 package io.ringmq.broker.pop;
 
+import io.ringmq.broker.lite.LiteState;
 import io.ringmq.broker.pop.PopCommand.Ack;
 import io.ringmq.broker.pop.PopCommand.Change;
 import io.ringmq.broker.pop.PopCommand.Mode;
@@ -47,17 +48,20 @@ public final class PopState implements StatePart, PopView {
     private final PopModes modes = new PopModes(usage);
     private final BatchHolders holders = new BatchHolders();
 
-    private PopState(SharedState shared) {
+    private final LiteBatches lite;
+
+    private PopState(SharedState shared, LiteState liteTopics) {
         this.shared = shared;
+        lite = new LiteBatches(shared, liteTopics, usage, holders);
     }
 
-    public static PopState load(StateStore store, SharedState shared) {
-        PopState pops = new PopState(shared);
+    public static PopState load(StateStore store, SharedState shared, LiteState liteTopics) {
+        PopState pops = new PopState(shared, liteTopics);
         store.scan(Family.POPS, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
             pops.restore(key[0], ByteBuffer.wrap(key, 1, key.length - 1), value);
             return true;
         });
-        shared.setPopSource((group, topic, queueId) -> pops.queues.get(new GroupQueue(group, topic, queueId)));
+        shared.setPopSource((group, topic, queueId) -> pops.find(new GroupQueue(group, topic, queueId)));
         return pops;
     }
 
@@ -79,6 +83,9 @@ public final class PopState implements StatePart, PopView {
             case PopKeys.QUEUE ->
                 queues.getOrCreate(PayloadReader.readAll("key of a popped queue", key, GroupQueue::read), 0)
                         .restore(value);
+            case PopKeys.VIRTUAL ->
+                lite.restore(PayloadReader.readAll("key of a virtual queue", key, GroupQueue::read), value);
+            case PopKeys.NEXT_VIRTUAL_ID -> lite.restoreNextId(value);
             default -> throw new IllegalStateException("the store has a pop entry of an unknown kind: " + kind);
         }
     }
@@ -191,6 +198,10 @@ public final class PopState implements StatePart, PopView {
      * @param ordered the new batch; nothing is stored if it is null or fully acknowledged
      */
     private void setOrdered(StateBatch batch, PopQueue queue, @Nullable OrderedBatch ordered) {
+        if (ordered != null && queue.key().isVirtual()) {
+            lite.replace(batch, queue.key(), ordered);
+            return;
+        }
         OrderedBatch before = queue.ordered();
         OrderedBatch open = ordered == null || ordered.inFlightCount() == 0 ? null : ordered;
         if (before == null && open == null) {
@@ -208,7 +219,7 @@ public final class PopState implements StatePart, PopView {
     }
 
     private ApplyResult ackInOrder(StateBatch batch, Ack ack) {
-        PopQueue queue = queues.get(ack.batch().queue());
+        PopQueue queue = find(ack.batch().queue());
         OrderedBatch ordered = findOrderedBatch(queue, ack.batch());
         int count = ordered == null ? 0 : ordered.count(ack.offsets());
         if (queue != null && ordered != null && count > 0) {
@@ -219,7 +230,7 @@ public final class PopState implements StatePart, PopView {
     }
 
     private ApplyResult changeInOrder(StateBatch batch, Change change) {
-        PopQueue queue = queues.get(change.batch().queue());
+        PopQueue queue = find(change.batch().queue());
         OrderedBatch ordered = findOrderedBatch(queue, change.batch());
         if (queue == null || ordered == null || !ordered.isInFlight(change.offset())) {
             return change.notInFlight();
@@ -244,7 +255,7 @@ public final class PopState implements StatePart, PopView {
                 .acknowledged(
                         queue.group(),
                         PopTopics.original(queue.group(), queue.topic()),
-                        new TopicQueue(queue.topic(), queue.queueId()),
+                        new TopicQueue(queue.topic(), queue.storedQueueId()),
                         before - inFlight(queue));
         return result;
     }
@@ -254,7 +265,7 @@ public final class PopState implements StatePart, PopView {
             return changeInOrder(batch, change);
         }
         PopBatch renamed = new PopBatch(change.batch().queue(), change.offset(), change.popTimeMs());
-        PopQueue queue = queues.get(change.batch().queue());
+        PopQueue queue = find(change.batch().queue());
         if (queue == null
                 || queue.find(renamed) != null
                 || resolve(batch, change.batch(), List.of(change.offset())) == 0) {
@@ -277,13 +288,14 @@ public final class PopState implements StatePart, PopView {
             return new Skipped();
         }
         boolean isNew = shared.featureLevel() < FeatureLevel.LEVEL_4
+                || revival.batch().queue().isVirtual()
                 || queues.getOrCreate(revival.batch().queue(), 0).addDeadLetter(batch, revival.offset());
         ackInOrder(batch, new Ack(revival.batch(), List.of(revival.offset()), true));
         return isNew ? new Applied(true) : new Skipped();
     }
 
     private ApplyResult renew(StateBatch batch, Renew renew) {
-        PopQueue queue = queues.get(renew.batch().queue());
+        PopQueue queue = find(renew.batch().queue());
         if (queue != null && (renew.inOrder() ? renewInOrder(batch, queue, renew) : renew(batch, queue, renew))) {
             return new Applied(true);
         }
@@ -312,7 +324,7 @@ public final class PopState implements StatePart, PopView {
     }
 
     private int resolve(StateBatch batch, PopBatch popped, List<Long> offsets) {
-        PopQueue queue = queues.get(popped.queue());
+        PopQueue queue = find(popped.queue());
         PopCheckpoint checkpoint = queue == null ? null : queue.find(popped);
         long bits = checkpoint == null ? 0 : checkpoint.inFlightBits(offsets);
         if (queue == null || checkpoint == null || bits == 0) {
@@ -351,7 +363,7 @@ public final class PopState implements StatePart, PopView {
     private void commit(StateBatch batch, PopQueue queue) {
         GroupQueue key = queue.key();
         long lowest = queue.lowestUnresolved();
-        if (shared.committedOffset(key.group(), key.topic(), key.queueId()) != lowest) {
+        if (!key.isVirtual() && shared.storedOffset(key.group(), key.topic(), key.queueId()) != lowest) {
             shared.commitOffset(batch, new OffsetCommit(key.group(), key.topic(), key.queueId(), lowest));
         }
     }
@@ -362,7 +374,7 @@ public final class PopState implements StatePart, PopView {
      */
     @Override
     public void offsetCommitted(StateBatch batch, OffsetCommit commit, boolean reset) {
-        PopQueue queue = queues.isEmpty() ? null : queues.get(GroupQueue.of(commit));
+        PopQueue queue = queues.isEmpty() ? null : find(GroupQueue.of(commit));
         if (queue != null && (reset || queue.lowestUnresolved() != commit.offset())) {
             dropInFlight(batch, queue);
             queue.reset(batch, commit.offset());
@@ -408,25 +420,25 @@ public final class PopState implements StatePart, PopView {
 
     @Override
     public long nextPopOffset(GroupQueue key) {
-        PopQueue queue = queues.get(key);
-        return queue == null ? shared.committedOffset(key.group(), key.topic(), key.queueId()) : queue.nextOffset();
+        PopQueue queue = find(key);
+        return queue == null ? shared.storedOffset(key.group(), key.topic(), key.queueId()) : queue.nextOffset();
     }
 
     @Override
     public @Nullable OrderedBatch orderedBatch(GroupQueue key) {
-        PopQueue queue = queues.get(key);
+        PopQueue queue = find(key);
         return queue == null ? null : queue.ordered();
     }
 
     @Override
     public int inFlight(GroupQueue key) {
-        PopQueue queue = queues.get(key);
+        PopQueue queue = find(key);
         return queue == null ? 0 : queue.inFlight();
     }
 
     @Override
     public @Nullable InFlight inFlight(GroupQueue key, long offset) {
-        PopQueue queue = queues.get(key);
+        PopQueue queue = find(key);
         return queue == null ? null : queue.inFlightAt(offset);
     }
 
@@ -451,7 +463,7 @@ public final class PopState implements StatePart, PopView {
 
     boolean isInFlight(PopBatch batch, boolean inOrder, long offset) {
         if (inOrder) {
-            OrderedBatch ordered = findOrderedBatch(queues.get(batch.queue()), batch);
+            OrderedBatch ordered = findOrderedBatch(find(batch.queue()), batch);
             return ordered != null && ordered.isInFlight(offset);
         }
         PopCheckpoint checkpoint = find(batch);
@@ -460,7 +472,12 @@ public final class PopState implements StatePart, PopView {
 
     @Nullable
     PopQueue find(GroupQueue queue) {
-        return queues.get(queue);
+        return queue.isVirtual() ? lite.queue(queue) : queues.get(queue);
+    }
+
+    /** Returns the part of the state that has the batches of lite topics. */
+    public LiteBatches lite() {
+        return lite;
     }
 
     int modeCount() {
@@ -473,7 +490,7 @@ public final class PopState implements StatePart, PopView {
 
     @Nullable
     PopCheckpoint find(PopBatch batch) {
-        PopQueue queue = queues.get(batch.queue());
+        PopQueue queue = find(batch.queue());
         return queue == null ? null : queue.find(batch);
     }
 

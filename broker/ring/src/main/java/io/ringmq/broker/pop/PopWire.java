@@ -37,6 +37,7 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
     // The names of RingMQ-specific request fields.
     private static final String HOLDER = "holder";
     private static final String FOLLOWS_GROUP = "followsGroup";
+    private static final String SUBSCRIBER = "liteSubscriber";
 
     private static final int V5_0_0 = 413;
     private static final int V5_1_0 = 433;
@@ -74,7 +75,8 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
                 header.order(),
                 request.fields().containsKey(FOLLOWS_GROUP),
                 header.attemptId(),
-                request.fields().getOrDefault(HOLDER, ""));
+                request.fields().getOrDefault(HOLDER, ""),
+                request.fields().getOrDefault(SUBSCRIBER, ""));
     }
 
     @Override
@@ -95,6 +97,7 @@ final class PopWire implements Forwarding<PopRequest, PopResult> {
                         pop.inOrder(),
                         pop.attemptId()));
         request = pop.followsGroup() ? request.withField(FOLLOWS_GROUP, "true") : request;
+        request = pop.isLite() ? request.withField(SUBSCRIBER, pop.subscriber()) : request;
         return pop.holder().isEmpty() ? request : request.withField(HOLDER, pop.holder());
     }
 

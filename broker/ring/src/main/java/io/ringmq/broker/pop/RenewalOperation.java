@@ -58,6 +58,9 @@ final class RenewalOperation implements Operation<Renewal, Done> {
     boolean isSettled(PopReceipt last) {
         DeliveryId deliveryId = last.deliveryId();
         PopBatch batch = deliveryId.batch();
+        if (batch.queue().isVirtual()) {
+            return pops.lite().hasEnded(batch.queue());
+        }
         return pops.nextPopOffset(batch.queue()) > last.offset() && (deliveryId.inOrder() || pops.find(batch) == null);
     }
 }

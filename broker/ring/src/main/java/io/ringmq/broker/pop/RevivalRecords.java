@@ -45,6 +45,7 @@ final class RevivalRecords {
     private static final long CREATION_PAUSE_MS = 5_000;
 
     private final RingView view;
+    private final LiteBatches lite;
     private final StoredMessages stored;
     private final MessageRecords records;
     private final TopicResolver topics;
@@ -55,8 +56,10 @@ final class RevivalRecords {
      */
     private volatile long noCreationsUntilMs = Long.MIN_VALUE;
 
-    RevivalRecords(RingView view, StoredMessages stored, MessageRecords records, TopicResolver topics) {
+    RevivalRecords(
+            RingView view, LiteBatches lite, StoredMessages stored, MessageRecords records, TopicResolver topics) {
         this.view = view;
+        this.lite = lite;
         this.stored = stored;
         this.records = records;
         this.topics = topics;
@@ -197,7 +200,8 @@ final class RevivalRecords {
     }
 
     private @Nullable WireMessage read(GroupQueue queue, long offset) {
-        ByteBuffer message = stored.inQueue(queue.topic(), queue.queueId(), offset);
+        ByteBuffer message = stored.inQueue(
+                queue.topic(), queue.storedQueueId(), queue.isVirtual() ? lite.position(queue, offset) : offset);
         return message == null ? null : MessageLayout.read(message);
     }
 
@@ -221,7 +225,7 @@ final class RevivalRecords {
     /** Returns a guard that resolves a message without redelivering it. */
     static PopCommand.Revive withoutCopy(PopBatch batch, long offset) {
         return new PopCommand.Revive(
-                batch, offset, batch.queue().topic(), batch.queue().queueId(), 0);
+                batch, offset, batch.queue().topic(), batch.queue().storedQueueId(), 0);
     }
 
     /** Returns the record of a copy. The delivery history is omitted if it does not fit into the properties. */

@@ -69,6 +69,9 @@ final class PullChecks {
             throw new RefusedException(
                     Reason.FORBIDDEN, "subscription group no permission, " + name + " may not consume");
         }
+        if (group.lite().topic() != null) {
+            throw new RefusedException(Reason.FORBIDDEN, group.liteOnly());
+        }
         return group;
     }
 

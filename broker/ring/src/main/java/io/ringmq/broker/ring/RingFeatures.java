@@ -28,6 +28,8 @@ import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.inspect.BacklogFeature;
 import io.ringmq.broker.inspect.ExplainFeature;
 import io.ringmq.broker.inspect.InspectFeature;
+import io.ringmq.broker.lite.LiteBudget;
+import io.ringmq.broker.lite.LiteFeature;
 import io.ringmq.broker.lock.LockFeature;
 import io.ringmq.broker.lookup.LookupFeature;
 import io.ringmq.broker.message.MessageRecords;
@@ -179,7 +181,7 @@ final class RingFeatures {
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));
         ReplyFeature replies = makeReplies();
-        SendFeature sends = makeSends(replies, rowBudget);
+        SendFeature sends = makeSends(replies, rowBudget, addLiteTopics());
         steps = makeSteps(sends, rowBudget);
         addMessaging(replies, sends, zones);
         addTools(routes, verification, admin);
@@ -296,7 +298,15 @@ final class RingFeatures {
                 settings.transactions());
     }
 
-    private SendFeature makeSends(ReplyFeature replies, RowBudget rows) {
+    /** Adds the feature of lite topics, and returns their budget. */
+    private LiteBudget addLiteTopics() {
+        LiteBudget budget = new LiteBudget(budgets(), parts.lite());
+        all.add(new LiteFeature(
+                ring, parts.lite(), budget, membership.consumers(), parts.pops().lite()::count));
+        return budget;
+    }
+
+    private SendFeature makeSends(ReplyFeature replies, RowBudget rows, LiteBudget lite) {
         return new SendFeature(
                 ring,
                 settings.send(),
@@ -304,6 +314,7 @@ final class RingFeatures {
                 timers.later(),
                 new DeduplicationLimits(view, parts.sent(), parts.producers(), proposals.budgets()),
                 rows,
+                lite,
                 archive.indexBudget(),
                 transactions::half,
                 replies::trackingRequesters);
@@ -332,7 +343,14 @@ final class RingFeatures {
         all.add(sends);
         all.add(new TableFeature(ring, parts.rows().view(), steps, settings.polling()));
         PopFeature pops = new PopFeature(
-                ring, parts.pops(), records, membership, filters, PopLimits.like(settings.pull()), settings.polling());
+                ring,
+                parts.pops(),
+                parts.lite(),
+                records,
+                membership,
+                filters,
+                PopLimits.like(settings.pull()),
+                settings.polling());
         all.add(pops);
         addGroups(pulls, pops);
     }

@@ -3,6 +3,7 @@ package io.ringmq.broker.ring;
 import io.ringmq.broker.access.UserTable;
 import io.ringmq.broker.compaction.RowEntries;
 import io.ringmq.broker.compaction.RowStore;
+import io.ringmq.broker.lite.LiteState;
 import io.ringmq.broker.lock.QueueLocks;
 import io.ringmq.broker.pop.PopState;
 import io.ringmq.broker.quota.QuotaTable;
@@ -32,6 +33,7 @@ public record RingParts(
         RingState fold,
         SharedState shared,
         PopState pops,
+        LiteState lite,
         TimerState timers,
         TransactionState transactions,
         QueueLocks locks,
@@ -54,10 +56,16 @@ public record RingParts(
      */
     public Map<Family, Long> liveBytes() {
         return Map.of(
-                Family.ROWS, rows.bytes(),
-                Family.ROW_KEYS, rows.bytes(),
-                Family.TIMERS, timers.bytes(),
-                Family.TRANSACTIONS, transactions.storedBytes());
+                Family.ROWS,
+                rows.bytes(),
+                Family.ROW_KEYS,
+                rows.bytes(),
+                Family.LITE,
+                lite.view().bytes(),
+                Family.TIMERS,
+                timers.bytes(),
+                Family.TRANSACTIONS,
+                transactions.storedBytes());
     }
 
     /**
@@ -67,7 +75,8 @@ public record RingParts(
      */
     public static RingParts load(StateStore store, ApplyListener listener) {
         SharedState shared = SharedState.load(store);
-        PopState pops = PopState.load(store, shared);
+        LiteState lite = LiteState.load(store, shared);
+        PopState pops = PopState.load(store, shared, lite);
         TimerState timers = TimerState.load(store, shared);
         TransactionState transactions = TransactionState.load(store, shared);
         QueueLocks locks = QueueLocks.load(store, shared);
@@ -85,6 +94,8 @@ public record RingParts(
                 sent,
                 producers,
                 pops,
+                lite,
+                pops.lite(),
                 timers,
                 timers.held(),
                 transactions,
@@ -100,6 +111,7 @@ public record RingParts(
                 new RingState(store, shared, features, listener),
                 shared,
                 pops,
+                lite,
                 timers,
                 transactions,
                 locks,

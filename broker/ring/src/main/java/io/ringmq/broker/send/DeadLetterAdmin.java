@@ -181,6 +181,12 @@ final class DeadLetterAdmin {
     /** Returns the records that create the retry topics, followed by one record per message. */
     private List<ProposedRecord> copies(Call call, String groupName, List<WireMessage> messages) {
         GroupConfig group = SendBackOperation.group(topics, groupName);
+        if (group.lite().topic() != null) {
+            throw new RefusedException(
+                    Reason.FORBIDDEN,
+                    "group " + groupName
+                            + " consumes lite topics, which have no retry topic; send the message to its lite topic again, or move the group back with 'ringmq lite reset'");
+        }
         Map<String, TopicResolver.ResolvedTopic> targets = new LinkedHashMap<>();
         List<ProposedRecord> copies = new ArrayList<>();
         for (WireMessage message : messages) {

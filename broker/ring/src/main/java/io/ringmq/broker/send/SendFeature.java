@@ -10,6 +10,7 @@ import io.ringmq.broker.call.TopicRights;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.compaction.RowBudget;
 import io.ringmq.broker.forward.LeaderForwarder;
+import io.ringmq.broker.lite.LiteBudget;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.ProposalHandlers;
@@ -66,6 +67,7 @@ public final class SendFeature implements Feature {
             DelayedMessageRecords later,
             DeduplicationLimits memory,
             RowBudget rows,
+            LiteBudget lite,
             IndexBudget archive,
             BiFunction<Call, WireMessage, ProposedRecord> half,
             UnaryOperator<RequestHandler> interceptor) {
@@ -99,7 +101,7 @@ public final class SendFeature implements Feature {
                 ring,
                 new SendRouting(topics, locks, archive, runtime.random()),
                 incoming,
-                new SendRecords(later, half, deduplication, memory, keys, rows),
+                new SendRecords(later, half, deduplication, memory, keys, rows, lite),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
                 writes);
         sendBacks = new SendBackOperation(ring, later);

@@ -86,7 +86,7 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
         }
     }
 
-    private static long costOf(PriorityRouting.Routed routed) {
+    private long costOf(PriorityRouting.Routed routed) {
         List<IncomingMessage> messages = routed.messages();
         if (routed.destination().topic().config().compacted()) {
             return messages.stream()
@@ -95,12 +95,20 @@ final class SendOperation implements Operation<SendRequest, SendResult> {
                     .mapToLong(WriteCosts::ofRow)
                     .sum();
         }
+        if (records.isToLiteTopics(routed.destination())) {
+            return messages.stream()
+                    .mapToLong(lite -> WriteCosts.ofLiteMessage(lite.keys()))
+                    .sum();
+        }
         long keys = messages.stream().mapToLong(IncomingMessage::keys).sum();
         return WriteCosts.ofMessages(messages.size(), keys);
     }
 
     private PriorityRouting.Routed route(Call call, SendRequest send, Destination requested) {
         List<IncomingMessage> messages = incoming.of(call, send, requested);
+        if (records.isToLiteTopics(requested)) {
+            messages.forEach(LiteRouting::validate);
+        }
         return requested.topic().config().compacted()
                 ? KeyRouting.route(requested, messages)
                 : PriorityRouting.route(requested, messages);

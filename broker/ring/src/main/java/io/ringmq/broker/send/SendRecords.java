@@ -2,6 +2,7 @@ package io.ringmq.broker.send;
 
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.compaction.RowBudget;
+import io.ringmq.broker.lite.LiteBudget;
 import io.ringmq.broker.timer.DelayedMessageRecords;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.store.record.ProposedRecord;
@@ -18,6 +19,7 @@ final class SendRecords {
     private final DeduplicationLimits memory;
     private final PendingKeys keys;
     private final RowBudget rows;
+    private final LiteBudget lite;
 
     /**
      * Creates the builder.
@@ -30,13 +32,19 @@ final class SendRecords {
             SendDeduplication deduplication,
             DeduplicationLimits memory,
             PendingKeys keys,
-            RowBudget rows) {
+            RowBudget rows,
+            LiteBudget lite) {
         this.later = later;
         this.half = half;
         this.deduplication = deduplication;
         this.memory = memory;
         this.keys = keys;
         this.rows = rows;
+        this.lite = lite;
+    }
+
+    boolean isToLiteTopics(Destination destination) {
+        return lite.isParent(destination.topicName());
     }
 
     /** Returns a new list with the records that must precede a send to the destination. It is usually empty. */
@@ -77,10 +85,15 @@ final class SendRecords {
      */
     private void attachCosts(
             Call call, Destination destination, List<IncomingMessage> messages, List<ProposedRecord> records) {
+        int first = records.size() - messages.size();
         if (destination.topic().config().compacted()) {
-            int first = records.size() - messages.size();
             for (int i = 0; i < messages.size(); i++) {
                 records.set(first + i, rows.withCost(call, messages.get(i).message(), records.get(first + i)));
+            }
+        } else if (isToLiteTopics(destination)) {
+            for (int i = 0; i < messages.size(); i++) {
+                String name = LiteRouting.nameOf(messages.get(i));
+                records.set(first + i, lite.withCost(call, destination.topicName(), name, records.get(first + i)));
             }
         }
         keys.charge(call, messages, records);

@@ -15,6 +15,11 @@ public final class WriteCosts {
         return messages + keys / KEYS_PER_MESSAGE;
     }
 
+    /** Returns the cost of a message for a lite topic, whose row each replica looks up and rewrites. */
+    static long ofLiteMessage(int keys) {
+        return ofMessages(MESSAGES_PER_ROW, keys);
+    }
+
     /** Returns the cost of a write to a compacted topic, for which each replica looks up, stores and indexes the key. */
     public static long ofRow(String key) {
         long spaces = key.chars().filter(c -> c == ' ').count();

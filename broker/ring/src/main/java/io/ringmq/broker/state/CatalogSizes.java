@@ -32,6 +32,7 @@ public final class CatalogSizes {
 
     private static final int ATTRIBUTE_BYTES = 104;
     private static final long GROUP_BYTES = 240;
+    private static final int LITE_GROUP_BYTES = 1_000;
     private static final int RETRY_DELAY_BYTES = 28;
 
     private final CatalogState catalog;
@@ -62,15 +63,20 @@ public final class CatalogSizes {
      * @param allocatedBytes the size of its queues that have or had messages
      */
     static long ofTopic(TopicConfig topic, long allocatedBytes) {
-        long bytes = TOPIC_BYTES + 2L * topic.name().length();
-        for (Map.Entry<String, String> attribute : topic.attributes().entrySet()) {
-            bytes += ATTRIBUTE_BYTES
-                    + 2L * (attribute.getKey().length() + attribute.getValue().length());
-        }
+        long bytes = TOPIC_BYTES + 2L * topic.name().length() + ofAttributes(topic.attributes());
         if (topic.attributes().containsKey(TopicRetention.ATTRIBUTE)) {
             bytes += RetainedTopic.BYTES + (long) RetainedTopic.QUEUE_BYTES * reservedQueues(topic);
         }
         return bytes + Math.max(allocatedBytes, (long) QUEUE_BYTES * reservedQueues(topic));
+    }
+
+    private static long ofAttributes(Map<String, String> attributes) {
+        long bytes = 0;
+        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+            bytes += ATTRIBUTE_BYTES
+                    + 2L * (attribute.getKey().length() + attribute.getValue().length());
+        }
+        return bytes;
     }
 
     /**
@@ -87,7 +93,10 @@ public final class CatalogSizes {
                 : 0;
         long retry =
                 retryTopicBytes > 0 ? retryTopicBytes : ofTopic(TopicConfig.of(TopicNames.retry(group.name()), 1), 0);
-        return GROUP_BYTES + group.name().length() + (long) RETRY_DELAY_BYTES * delays + retry;
+        long lite = group.lite().attributes().isEmpty()
+                ? 0
+                : LITE_GROUP_BYTES + ofAttributes(group.lite().attributes());
+        return GROUP_BYTES + group.name().length() + (long) RETRY_DELAY_BYTES * delays + retry + lite;
     }
 
     /** Returns the overhead of a group that has offsets, excluding the offsets themselves. */

@@ -95,7 +95,8 @@ final class CatalogState implements CatalogView {
     /** Creates or updates a topic, and returns whether anything changed. */
     boolean putTopic(StateBatch batch, TopicConfig requested, boolean onlyIfAbsent) {
         Topic existing = topics.get(requested.name());
-        TopicConfig config = existing == null ? requested : requested.asUpdateOf(existing.config());
+        TopicConfig update = existing == null ? requested : requested.asUpdateOf(existing.config());
+        TopicConfig config = existing != null && existing.isParent() ? update.asParent() : update;
         if (existing != null && (onlyIfAbsent || existing.config().equals(config))) {
             return false;
         }

@@ -132,6 +132,7 @@ final class CoreRecordApplier implements StatePart {
         Topic topic = catalog.find(put.config().name());
         if (before == null && topic != null) {
             shared.history().created(batch, topic, record.payloadOffset());
+            features.forEach(feature -> feature.topicCreated(batch, topic));
         }
         if (changed && topic != null && shared.featureLevel() >= FeatureLevel.LEVEL_4) {
             shared.archive().topicPut(batch, topic, before, record.payloadOffset());
@@ -156,6 +157,9 @@ final class CoreRecordApplier implements StatePart {
         boolean changed = catalog.putGroup(batch, put.config(), put.onlyIfAbsent());
         if (shared.featureLevel() >= FeatureLevel.LEVEL_2 && (changed || !put.onlyIfAbsent())) {
             shared.idleGroups().created(batch, put.config().name(), !put.onlyIfAbsent());
+        }
+        if (changed) {
+            features.forEach(feature -> feature.groupChanged(batch, put.config()));
         }
         return new Applied(changed);
     }

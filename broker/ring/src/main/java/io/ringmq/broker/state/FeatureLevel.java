@@ -32,8 +32,11 @@ public final class FeatureLevel implements StatePart {
      */
     public static final int LEVEL_4 = 4;
 
+    /** The level that adds lite topics. */
+    public static final int LEVEL_5 = 5;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = LEVEL_4;
+    public static final int LATEST = LEVEL_5;
 
     private static final byte[] KEY = StateKeys.name("featureLevel");
 

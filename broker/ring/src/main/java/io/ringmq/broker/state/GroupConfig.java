@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumeTimeoutMinutes how long a member may take to process a message
  * @param retryPolicy the delays before redeliveries; null to use the broker's delay levels
  * @param priorityFactor the percentage of pops from a priority topic that start at its highest queue
+ * @param lite how the group consumes lite topics
  */
 public record GroupConfig(
         String name,
@@ -34,7 +36,8 @@ public record GroupConfig(
         int sysFlag,
         int consumeTimeoutMinutes,
         @Nullable RetryPolicy retryPolicy,
-        int priorityFactor) {
+        int priorityFactor,
+        LiteSettings lite) {
 
     public static final int DEFAULT_RETRY_QUEUES = 1;
     public static final int DEFAULT_MAX_RETRIES = 16;
@@ -54,6 +57,12 @@ public record GroupConfig(
         }
     }
 
+    /** Returns the text with which a group that is bound to a parent topic refuses ordinary consumers. */
+    public String liteOnly() {
+        return "group " + name + " consumes the lite topics of " + lite.topic()
+                + ", and takes only lite consumers; use another group";
+    }
+
     /** Returns a group with RocketMQ's defaults: everything is allowed, with 16 retries. */
     public static GroupConfig of(String name) {
         return new GroupConfig(
@@ -70,6 +79,7 @@ public record GroupConfig(
                 0,
                 DEFAULT_CONSUME_TIMEOUT_MINUTES,
                 null,
-                Priorities.FULL_FACTOR);
+                Priorities.FULL_FACTOR,
+                LiteSettings.NONE);
     }
 }

@@ -20,6 +20,7 @@ public final class IndexedProperties {
     private static final byte[] TAGS = "TAGS\1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] KEYS = "KEYS\1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] UNIQUE_KEY = "UNIQ_KEY\1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LITE_TOPIC = "__LITE_TOPIC\1".getBytes(StandardCharsets.US_ASCII);
     private static final byte PROPERTY_END = 2;
     private static final byte KEY_END = ' ';
     private static final int ABSENT = -1;
@@ -94,6 +95,19 @@ public final class IndexedProperties {
     /** Returns the complete value of KEYS, or an empty string if it is absent. */
     public String keysText() {
         return keys == ABSENT ? "" : text(keys, keysEnd);
+    }
+
+    /** Returns the name of the message's lite topic, or an empty string if it has none. */
+    public String liteTopic() {
+        int start = message.position();
+        while (start < message.limit()) {
+            int end = endOf(start, message.limit(), PROPERTY_END);
+            if (startsWith(start, end, LITE_TOPIC)) {
+                return text(start + LITE_TOPIC.length, end);
+            }
+            start = end + 1;
+        }
+        return "";
     }
 
     /** Returns all properties as text. */

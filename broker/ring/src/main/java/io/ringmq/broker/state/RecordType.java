@@ -183,6 +183,24 @@ public final class RecordType {
     /** Lets the leader delete expired packs and orphans from the store. */
     public static final byte RELEASE_PACKS = 123;
 
+    /** Changes a client's subscriptions to lite topics. See {@code LiteCommand} for this type and the next two. */
+    public static final byte LITE_SUBSCRIBE = 71;
+
+    /** Moves a group in one lite topic. */
+    public static final byte LITE_RESET = 72;
+
+    /** Trims and expires lite topics, and carries the resets of groups to them. */
+    public static final byte LITE_SWEEP = 73;
+
+    /** Pops a batch from each of several lite topics. See {@code LitePopCommand} for this type and the next two. */
+    public static final byte LITE_TAKE = 74;
+
+    /** Hides the batch of a lite topic for a time, without counting the attempt. */
+    public static final byte LITE_SUSPEND = 75;
+
+    /** Ends a batch of a lite topic whose invisible time is over. */
+    public static final byte LITE_RELEASE = 76;
+
     /** The position of the message in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -212,6 +230,7 @@ public final class RecordType {
             case RING_TIME, SET_QUOTA -> FeatureLevel.LEVEL_4;
             case HOLD_ROWS, RELEASE_ROWS, FENCE_RETRIES -> FeatureLevel.LEVEL_4;
             case EXPIRE_MESSAGES, ADD_PACK, HOLD_LOG, RELEASE_PACKS -> FeatureLevel.LEVEL_4;
+            case LITE_SUBSCRIBE, LITE_RESET, LITE_SWEEP, LITE_TAKE, LITE_SUSPEND, LITE_RELEASE -> FeatureLevel.LEVEL_5;
             default -> FeatureLevel.LATEST;
         };
     }

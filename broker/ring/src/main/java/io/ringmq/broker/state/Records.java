@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
@@ -26,7 +27,8 @@ import java.util.TreeMap;
  *         count 4, { attribute text, value text } * count, ascending by attribute
  *  group  name text, consume flag, consume-from-min flag, broadcast flag, orderly flag, retry queues 4, max retries 4,
  *         broker id 8, broker id when slow 8, notify flag, system flag 4, consume timeout (minutes) 4,
- *         nothing, or a retry policy, or (from feature level 2) a retry policy and a priority factor 1 other than 100
+ *         nothing, or a retry policy, or (from feature level 2) a retry policy and a priority factor 1 other than 100,
+ *         or (from feature level 5) a retry policy, any priority factor 1, and attributes as in a topic
  *  retry policy   0, initial delay (ms) 8, longest delay (ms) 8, multiplier 8
  *                 1, count 4, { delay (ms) 8 } * count
  *                 2 for none, only before a priority factor
@@ -260,10 +262,14 @@ public final class Records {
                 .putBoolean(group.notifyOnChange())
                 .putInt(group.sysFlag())
                 .putInt(group.consumeTimeoutMinutes());
-        boolean hasFactor = group.priorityFactor() != Priorities.FULL_FACTOR;
+        boolean hasLite = !group.lite().attributes().isEmpty();
+        boolean hasFactor = hasLite || group.priorityFactor() != Priorities.FULL_FACTOR;
         RetryPolicyCodec.write(out, group.retryPolicy(), !hasFactor);
         if (hasFactor) {
             out.putByte(group.priorityFactor());
+        }
+        if (hasLite) {
+            writeTexts(out, group.lite().attributes());
         }
     }
 
@@ -282,7 +288,8 @@ public final class Records {
                 in.getInt(),
                 in.getInt(),
                 RetryPolicyCodec.read(in),
-                in.hasMore() ? in.getByte() : Priorities.FULL_FACTOR);
+                in.hasMore() ? in.getByte() : Priorities.FULL_FACTOR,
+                in.hasMore() ? new LiteSettings(readTexts(in)) : LiteSettings.NONE);
     }
 
     static ByteBuffer encodeDeleteGroup(String group, boolean removeOffsets) {

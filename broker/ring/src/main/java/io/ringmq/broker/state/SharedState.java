@@ -3,6 +3,7 @@ package io.ringmq.broker.state;
 import io.ringmq.broker.state.ApplyResult.AppendedMessage;
 import io.ringmq.broker.state.ApplyResult.Reason;
 import io.ringmq.broker.state.ApplyResult.Rejected;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.store.key.KeyHash;
 import io.ringmq.store.key.KeyIndex;
 import io.ringmq.store.key.KeyPosition;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -58,6 +60,8 @@ public final class SharedState implements RingView {
         throw new IllegalStateException("no part of the state keeps the rows of compacted topics");
     };
 
+    private Compaction liteTopics = (batch, topic, message, payload, appended) -> {};
+    private volatile LiteProgress.Source liteProgress = (group, topic) -> null;
     private Compaction delayed = (batch, topic, message, payload, appended) -> {};
 
     private SharedState(StateStore store) {
@@ -131,6 +135,17 @@ public final class SharedState implements RingView {
     /** Returns a group's pop progress, or null if it has not popped from the queue. Thread-safe. */
     public @Nullable PopProgress popProgress(String group, String topic, int queueId) {
         return pops.find(group, topic, queueId);
+    }
+
+    /** Sets the part that indexes the messages of parent topics. Must be called before anything is applied. */
+    public void setLiteTopics(Compaction index, LiteProgress.Source progress) {
+        liteTopics = index;
+        liteProgress = progress;
+    }
+
+    /** See {@link LiteProgress.Source#find}. Thread-safe. */
+    public @Nullable LiteProgress liteProgress(String group, String topic) {
+        return liteProgress.find(group, topic);
     }
 
     /** Sets the listener for commits and acknowledgements. */
@@ -226,6 +241,8 @@ public final class SharedState implements RingView {
         AppendedMessage appended = new AppendedMessage(queueOffset, physicalOffset, sizeBytes);
         if (topic.compacted()) {
             compaction.appended(batch, topic, message, payload, appended);
+        } else if (topic.isParent()) {
+            liteTopics.appended(batch, topic, message, payload, appended);
         } else if (isDelayed) {
             delayed.appended(batch, topic, message, payload, appended);
         }
@@ -431,8 +448,19 @@ public final class SharedState implements RingView {
                 .toList();
     }
 
+    /** For a group that consumes lite topics, returns its {@linkplain LiteProgress#firstUnfinished oldest unfinished message}. */
     @Override
     public long committedOffset(String group, String topic, int queueId) {
+        return shownOffset(group, topic, queueId, storedOffset(group, topic, queueId));
+    }
+
+    private long shownOffset(String group, String topic, int queueId, long stored) {
+        LiteProgress lite = queueId == LiteTopics.QUEUE_ID ? liteProgress(group, topic) : null;
+        return lite == null ? stored : lite.firstUnfinished();
+    }
+
+    /** Like {@link #committedOffset}, but ignores lite topics, so that applying a record may use it. */
+    public long storedOffset(String group, String topic, int queueId) {
         return offsets.committedOffset(group, topic, queueId);
     }
 
@@ -479,7 +507,9 @@ public final class SharedState implements RingView {
 
     @Override
     public Map<TopicQueue, Long> committedOffsets(String group) {
-        return offsets.committedOffsets(group);
+        Map<TopicQueue, Long> committed = new HashMap<>();
+        forEachOffset(group, committed::put);
+        return committed;
     }
 
     @Override
@@ -496,6 +526,8 @@ public final class SharedState implements RingView {
 
     /** Visits the committed offsets of a group without copying them. Thread-safe. */
     public void forEachOffset(String group, ObjLongConsumer<TopicQueue> visitor) {
-        offsets.forEach(group, visitor);
+        offsets.forEach(
+                group,
+                (queue, offset) -> visitor.accept(queue, shownOffset(group, queue.topic(), queue.queueId(), offset)));
     }
 }

@@ -38,6 +38,7 @@ import java.nio.charset.StandardCharsets;
  *  PRODUCERS    see IdempotentProducers, also for its keys in META
  *  ROW_KEYS, ROWS  see RowKeys
  *  ARCHIVE      see ArchiveIndex
+ *  LITE         see LiteKeys
  * </pre>
  *
  * <p>Topic ids are never reused, so leftover data of a deleted topic cannot be mistaken for that of a new one.

@@ -11,6 +11,12 @@ public interface StateListener {
      */
     default void offsetCommitted(StateBatch batch, OffsetCommit commit, boolean reset) {}
 
+    /** Called when a topic has been created. */
+    default void topicCreated(StateBatch batch, Topic topic) {}
+
+    /** Called when a consumer group has been created or changed. */
+    default void groupChanged(StateBatch batch, GroupConfig group) {}
+
     /** Called when a topic is deleted, together with its queues and the offsets committed in it. */
     default void topicDeleted(StateBatch batch, String topic) {}
 

@@ -17,6 +17,7 @@ public final class Topic {
     private final long keySeed;
     private volatile TopicConfig config;
     private volatile boolean deleted;
+    private volatile boolean isParent;
     private volatile TableVersions versions = TableVersions.PLAIN;
     private volatile @Nullable RetainedTopic retained;
     /** The queues that have or had messages, in pages. Both levels of the array are copy-on-write. */
@@ -52,6 +53,19 @@ public final class Topic {
     /** See {@link TopicConfig#compacted}. */
     public boolean compacted() {
         return config.compacted();
+    }
+
+    /**
+     * Returns whether the topic is a parent of lite topics. This is fixed at creation. Its attributes alone do not tell,
+     * because topics from before feature level 5 may have the same ones.
+     */
+    public boolean isParent() {
+        return isParent;
+    }
+
+    /** Only the part of the state that indexes lite topics may call this. */
+    public void markAsParent() {
+        isParent = true;
     }
 
     public TopicConfig config() {

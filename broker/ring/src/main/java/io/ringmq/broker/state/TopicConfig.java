@@ -1,6 +1,7 @@
 package io.ringmq.broker.state;
 
 import io.ringmq.remoting.body.TopicBodies;
+import io.ringmq.remoting.message.LiteTopics;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -43,7 +44,7 @@ public record TopicConfig(
     public static final String DEDUPLICATION = TopicBodies.TopicConfig.DEDUPLICATION;
 
     /** The attribute that holds the type of messages that a topic is for, such as FIFO or PRIORITY. */
-    public static final String MESSAGE_TYPE = "message.type";
+    public static final String MESSAGE_TYPE = LiteTopics.TYPE_ATTRIBUTE;
 
     /** The attribute that requests a compacted topic, if its value is {@link #COMPACTION}. */
     public static final String CLEANUP_POLICY = TopicBodies.TopicConfig.CLEANUP_POLICY;
@@ -111,6 +112,18 @@ public record TopicConfig(
         kept.put(CLEANUP_POLICY, COMPACTION);
         return new TopicConfig(
                 name, existing.readQueues, existing.writeQueues, permission, filterType, sysFlag, order, kept, true);
+    }
+
+    /** Returns this configuration with the type and the single queue of a parent of lite topics. */
+    public TopicConfig asParent() {
+        Map<String, String> typed = new HashMap<>(attributes);
+        typed.put(MESSAGE_TYPE, LiteTopics.TYPE);
+        return new TopicConfig(name, 1, 1, permission, filterType, sysFlag, order, typed, compacted);
+    }
+
+    /** Returns whether a topic that is created with this configuration is a {@linkplain Topic#isParent parent}. */
+    public boolean mayBeParent() {
+        return LiteTopics.requestsParent(attributes) && readQueues == 1 && writeQueues == 1 && !compacted;
     }
 
     /** Returns whether the attributes request compaction. As in RocketMQ, the comparison ignores case. */

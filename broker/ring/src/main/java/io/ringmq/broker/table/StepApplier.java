@@ -220,7 +220,7 @@ public final class StepApplier implements StatePart {
                 && progress.epoch() != shared.progressEpoch(progress.group(), progress.topic())) {
             return StepCommitResult.Conflict.OTHER_EPOCH;
         }
-        return shared.committedOffset(progress.group(), progress.topic(), progress.queueId());
+        return shared.storedOffset(progress.group(), progress.topic(), progress.queueId());
     }
 
     private ApplyResult conflict(StepCommand step) {

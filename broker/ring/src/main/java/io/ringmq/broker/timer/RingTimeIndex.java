@@ -1,5 +1,6 @@
 package io.ringmq.broker.timer;
 
+import io.ringmq.broker.state.ScanFloor;
 import io.ringmq.broker.timer.TimerState.PendingTimer;
 import io.ringmq.broker.timer.TimerState.Upcoming;
 import io.ringmq.remoting.message.MessageLayout;
@@ -29,7 +30,7 @@ final class RingTimeIndex {
 
     private final StateStore store;
     private final Function<TimerKey, @Nullable PendingTimer> timers;
-    private final ScanFloor floor = new ScanFloor(TimerKey.FIRST);
+    private final ScanFloor<TimerKey> floor = new ScanFloor<>(TimerKey.FIRST, TimerKey.AFTER_ALL, TimerKey::min);
     private final AtomicBoolean skippedAhead = new AtomicBoolean();
     private TimerKey firstOfRun = TimerKey.AFTER_ALL;
 

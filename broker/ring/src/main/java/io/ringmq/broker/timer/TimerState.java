@@ -11,6 +11,7 @@ import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Invariant;
 import io.ringmq.broker.state.RecordType;
+import io.ringmq.broker.state.ScanFloor;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StateKeys;
 import io.ringmq.broker.state.StatePart;
@@ -69,10 +70,10 @@ public final class TimerState implements StatePart {
     private final RingTimeIndex delays;
 
     /** The lower bound of the timers that have not been tried yet. */
-    private final ScanFloor floor = new ScanFloor(TimerKey.FIRST);
+    private final ScanFloor<TimerKey> floor = new ScanFloor<>(TimerKey.FIRST, TimerKey.AFTER_ALL, TimerKey::min);
 
     /** The lower bound of the timers that were due but could not be delivered. */
-    private final ScanFloor deferred = new ScanFloor(TimerKey.AFTER_ALL);
+    private final ScanFloor<TimerKey> deferred = new ScanFloor<>(TimerKey.AFTER_ALL, TimerKey.AFTER_ALL, TimerKey::min);
 
     /** See {@link #takeStoredAfter}. */
     private final AtomicLong latestStoreMs = new AtomicLong();
@@ -425,7 +426,7 @@ public final class TimerState implements StatePart {
     }
 
     /** Returns the lower bound of the deferred timers. */
-    ScanFloor deferred() {
+    ScanFloor<TimerKey> deferred() {
         return deferred;
     }
 

@@ -5,9 +5,11 @@ import io.ringmq.broker.state.RetryPolicy;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.body.GroupBodies.RetryPolicyBody;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts topics and groups to and from their protocol bodies. */
@@ -41,9 +43,15 @@ public final class CatalogBodies {
                 group.notifyOnChange(),
                 group.sysFlag(),
                 group.consumeTimeoutMinutes(),
-                group.priorityFactor() == Priorities.FULL_FACTOR
-                        ? Map.of()
-                        : Map.of(Priorities.FACTOR, Integer.toString(group.priorityFactor())));
+                attributes(group));
+    }
+
+    private static Map<String, String> attributes(GroupConfig group) {
+        Map<String, String> attributes = new TreeMap<>(group.lite().attributes());
+        if (group.priorityFactor() != Priorities.FULL_FACTOR) {
+            attributes.put(Priorities.FACTOR, Integer.toString(group.priorityFactor()));
+        }
+        return attributes;
     }
 
     /**
@@ -66,11 +74,12 @@ public final class CatalogBodies {
                 body.groupSysFlag(),
                 body.consumeTimeoutMinutes(),
                 retryPolicy(body.groupRetryPolicy()),
-                priorityFactor(body.attributes(), existing));
+                priorityFactor(body.attributes(), existing),
+                (existing == null ? LiteSettings.NONE : existing.lite()).changedBy(body.attributes()));
     }
 
     /**
-     * Returns the priority factor, the only group attribute that is stored. Attributes arrive as changes: {@code +name}
+     * Returns the priority factor. Attributes arrive as changes: {@code +name}
      * or the bare name sets one, and {@code -name} removes it.
      */
     private static int priorityFactor(Map<String, String> changes, @Nullable GroupConfig existing) {

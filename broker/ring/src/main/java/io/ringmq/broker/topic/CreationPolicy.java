@@ -112,7 +112,7 @@ public final class CreationPolicy {
             refuse(GroupNames.reasonProgressReadOnly(group));
         }
         TopicConfig config = cause == Cause.OPERATOR
-                ? RowLimits.withCompactionFlag(requested, view.topic(name), view.featureLevel())
+                ? LiteRules.topic(RowLimits.withCompactionFlag(requested, view.topic(name), view.featureLevel()), view)
                 : requested;
         String user = caller == null ? null : caller.user();
         ByteCost cost = catalogBudgets.of(user, config);
@@ -207,6 +207,8 @@ public final class CreationPolicy {
         }
         if (cause == Cause.FIRST_USE) {
             audit.expect(CatalogAudit.group(name), caller);
+        } else {
+            LiteRules.requireGroup(config, view);
         }
         return catalogBudgets.of(caller.user(), config).attachTo(Records.putGroup(config, cause != Cause.OPERATOR));
     }

@@ -23,6 +23,7 @@ import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
@@ -137,7 +138,22 @@ class PopOperationsTest {
                         null,
                         ""));
         leader.propose(Records.putGroup(
-                new GroupConfig("cg", true, true, true, true, 1, 0, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                new GroupConfig(
+                        "cg",
+                        true,
+                        true,
+                        true,
+                        true,
+                        1,
+                        0,
+                        0,
+                        1,
+                        true,
+                        0,
+                        15,
+                        null,
+                        Priorities.FULL_FACTOR,
+                        LiteSettings.NONE),
                 false));
         send("a");
 

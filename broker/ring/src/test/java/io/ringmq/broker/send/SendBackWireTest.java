@@ -15,6 +15,7 @@ import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.header.GroupHeaders.GetSubscriptionGroupConfigHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
@@ -64,7 +65,22 @@ class SendBackWireTest {
     @Test
     void onlyAConfirmedLeaderDropsTheRetriesOfAGroupWithoutRetryQueues() {
         ring.propose(Records.putGroup(
-                new GroupConfig("cg", true, true, true, false, 0, 16, 0, 1, true, 0, 15, null, Priorities.FULL_FACTOR),
+                new GroupConfig(
+                        "cg",
+                        true,
+                        true,
+                        true,
+                        false,
+                        0,
+                        16,
+                        0,
+                        1,
+                        true,
+                        0,
+                        15,
+                        null,
+                        Priorities.FULL_FACTOR,
+                        LiteSettings.NONE),
                 false));
         ring.send("t", "a", "");
         sendBack(ring.messages("t").get(0), 0, 16).response(ResponseCode.SUCCESS);

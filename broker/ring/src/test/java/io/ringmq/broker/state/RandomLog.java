@@ -8,6 +8,7 @@ import io.ringmq.broker.state.ApplyResult.Skipped;
 import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.record.RecordFormat;
@@ -224,7 +225,8 @@ final class RandomLog {
                 0,
                 15,
                 null,
-                100);
+                100,
+                LiteSettings.NONE);
         boolean onlyIfAbsent = random.nextBoolean();
         return plain(Records.putGroup(config, onlyIfAbsent), (model, at) -> model.putGroup(config, onlyIfAbsent));
     }

@@ -16,6 +16,7 @@ import io.ringmq.broker.transaction.TransactionCommand;
 import io.ringmq.broker.verify.VerifyCommand;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -38,7 +39,8 @@ class RecordBytesTest {
     record Sample(byte type, String payload, ProposedRecord record) {}
 
     private static GroupConfig group(@Nullable RetryPolicy policy, int priorityFactor) {
-        return new GroupConfig("g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, policy, priorityFactor);
+        return new GroupConfig(
+                "g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, policy, priorityFactor, LiteSettings.NONE);
     }
 
     static List<Sample> topicsGroupsAndOffsets() {

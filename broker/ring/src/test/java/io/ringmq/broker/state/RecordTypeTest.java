@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ringmq.broker.pop.PopState;
+import io.ringmq.broker.lite.LiteState;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.store.state.MemoryStateStore;
 import java.lang.reflect.Field;
@@ -36,7 +36,7 @@ class RecordTypeTest {
     void noTypeHasTwoOwners() {
         MemoryStateStore store = new MemoryStateStore();
         SharedState shared = SharedState.load(store);
-        List<StatePart> twice = List.of(PopState.load(store, shared), PopState.load(store, shared));
+        List<StatePart> twice = List.of(LiteState.load(store, shared), LiteState.load(store, shared));
         assertThrows(IllegalArgumentException.class, () -> new RingState(store, shared, twice, ApplyListener.NONE));
     }
 }

@@ -3,6 +3,7 @@ package io.ringmq.broker.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.store.record.MalformedRecordException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -18,7 +19,7 @@ class RecordsTest {
     private static final TopicConfig TOPIC =
             new TopicConfig("t", 4, 8, 6, "SINGLE_TAG", 1, true, Map.of("b", "2", "a", "1"));
     private static final GroupConfig GROUP =
-            new GroupConfig("g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, null, 100);
+            new GroupConfig("g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, null, 100, LiteSettings.NONE);
     private static final OffsetCondition CONDITION = new OffsetCondition("g", "t", 1, -1, 7, 2);
     private static final LeaderAddress ADDRESS = new LeaderAddress(5, "h", 80, "n0");
 
@@ -84,7 +85,7 @@ class RecordsTest {
     }
 
     private static GroupConfig with(RetryPolicy policy) {
-        return new GroupConfig("g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, policy, 100);
+        return new GroupConfig("g", true, false, true, false, 1, 16, 0, 1, true, 3, 15, policy, 100, LiteSettings.NONE);
     }
 
     /** Asserts that the value is read back, and that any truncation, an extra byte and another version are refused. */

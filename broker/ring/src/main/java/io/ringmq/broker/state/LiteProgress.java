@@ -1,0 +1,29 @@
+package io.ringmq.broker.state;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's progress in all lite topics of a parent. The results depend on what the store has written, so applying a
+ * record must not use them. Thread-safe.
+ */
+public interface LiteProgress {
+    /** Returns the parent's offset of the oldest message that counts towards {@link #lag}, or else the parent's end. */
+    long firstUnfinished();
+
+    /** Returns the unfinished messages of the lite topics to which the group has subscribed at some time. */
+    long lag();
+
+    /** Returns the {@link #lag} plus the messages of the lite topics to which the group has never subscribed. */
+    long unconsumed();
+
+    /** Returns the number of subscriptions of all the group's clients. */
+    long subscriptions();
+
+    /** Looks up the progress of groups. */
+    @FunctionalInterface
+    interface Source {
+        /** Returns the progress, or null unless the topic is a parent and the group is bound to it. */
+        @Nullable
+        LiteProgress find(String group, String topic);
+    }
+}
