@@ -246,6 +246,7 @@ class MemoryPlanTest {
                     USERS,
                     QUOTAS,
                     CONSUMERS,
+                    LITE_SUBSCRIBERS,
                     PRODUCERS -> "[budget](#budgets)";
             case ARCHIVE,
                     REMEMBERED_SENDS,

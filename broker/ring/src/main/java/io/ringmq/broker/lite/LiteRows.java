@@ -289,8 +289,9 @@ final class LiteRows {
         unwritten = new HashMap<>();
         lowestPositions.forEach((group, position) -> group.unfinished.lowerTo(position));
         lowestTurns.forEach((subscriber, turn) -> subscriber.ready.lowerTo(turn));
-        lowestTurns.keySet().forEach(ready);
+        List<Subscriber> woken = List.copyOf(lowestTurns.keySet());
         lowestPositions.clear();
         lowestTurns.clear();
+        woken.forEach(ready);
     }
 }
