@@ -104,6 +104,17 @@ export const zhExplanations: Record<string, string> = {
   "unfinished-message":
     "客户端 {client} 处理队列 {place} 的消息 {message} 已 {age}仍未完成。它已卡住，或者没有确认或提交。",
   "unfinished-message-cure": "获取该客户端的线程转储，并检查它是否确认了每条消息。下面的命令可打印该消息。",
+  "lite-no-parent": "消费组 {group} 消费 {topic} 的轻量主题，但不存在该名称的父主题。",
+  "lite-no-parent-cure": "用 --lite 将消费组绑定到其他主题，或创建该父主题。",
+  "lite-blocked":
+    "{topic} 的轻量主题 {liteTopic} 已在消息 {message} 之后等待 {age}，该消息正在第 {attempts} 次投递。消费者 {client} 卡住、持续失败或已将其挂起。",
+  "lite-blocked-cure": "查看该客户端的日志。此命令会跳过该消息，请先用 'ringmq message' 保存。",
+  "lite-unread": "{topic} 的轻量主题 {liteTopic} 有在线的订阅者，但它没有接收消息。堆积量为 {messages}。",
+  "lite-unread-cure": "检查消费者是否仍在拉取消息，或重启它们。",
+  "lite-no-subscriptions": "消费组 {group} 的消费者没有订阅 {topic} 的任何轻量主题，因此收不到消息。",
+  "lite-no-subscriptions-cure": "让应用调用 subscribeLite，或将消费组设为通配消费组。",
+  "lite-unsubscribed": "堆积量包含没有在线订阅者的轻量主题，例如 {topic} 的 {liteTopic}，其堆积量为 {messages}。",
+  "lite-unsubscribed-cure": "这些消息会等待订阅者，直到过期。",
   "unread-queue": "有消费者在线，但无人读取队列 {place}，其堆积量为 {messages}。",
   "unread-queue-cure": "检查消费者是否仍在拉取消息、是否使用相同的队列分配策略，或重启它们。",
   "filter-matches-nothing": "过滤条件“{filter}”与 {topic} 最近的 {messages} 条消息均不匹配。这些消息的标签：{tags}",

@@ -133,6 +133,11 @@ final class TopicCopy {
         List<Placement> placements = place(sources);
         placements.forEach(placement -> checkLogLimit(placement, omissions));
         sources.forEach(source -> checkWaiting(source.ring, omissions));
+        if (isParent(sources.get(0).ring)) {
+            session.output()
+                    .note(
+                            "the copy has no subscriptions and no offsets in lite topics; a group that is bound to it starts at the first message of each");
+        }
         Map<String, CopySize> sizes = new TreeMap<>();
         for (Placement placement : placements) {
             sizes.merge(placement.target, CopySize.of(placement.source.ring, topic), CopySize::plus);
@@ -210,6 +215,11 @@ final class TopicCopy {
                         .note("ring " + source.ring.name() + " has left the cluster; its queues go to " + target
                                 + ", from queue " + queuesIn(target) + " on");
             }
+            if (isParent(source.ring) && !placements.isEmpty()) {
+                throw new CliException(
+                        "topic '" + topic
+                                + "' is a parent of lite topics in several rings, and a copy has one queue; restore the whole rings instead");
+            }
             placements.add(new Placement(source, target, queuesIn(target)));
             queueCounts.merge(target, queues(source.ring), Integer::sum);
         }
@@ -270,6 +280,7 @@ final class TopicCopy {
                 .map(GroupConfig::name)
                 .filter(group -> state.hasExpired(group, topic))
                 .forEach(groups::add);
+        groups.removeIf(group -> state.liteProgress(group, topic) != null);
         return groups;
     }
 
@@ -292,13 +303,19 @@ final class TopicCopy {
                 TopicOptions marked = options.withAttribute(RESTORING, topic);
                 boolean unused = config(ring).compacted()
                         ? admin.topics().createCompacted(newTopic, marked)
-                        : admin.topics().create(newTopic, marked);
+                        : isParent(ring)
+                                ? admin.topics().createLite(newTopic, marked)
+                                : admin.topics().create(newTopic, marked);
             }
             // The ring's log may be too short for the copy of an archive.
             if (hasArchive(ring)) {
                 copyRetention(admin, ring);
             }
         }
+    }
+
+    private boolean isParent(OfflineRing ring) {
+        return Objects.requireNonNull(ring.state().find(topic)).isParent();
     }
 
     private boolean hasArchive(OfflineRing ring) {

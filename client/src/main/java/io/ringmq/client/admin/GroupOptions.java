@@ -3,9 +3,12 @@ package io.ringmq.client.admin;
 import io.ringmq.client.internal.Arguments;
 import io.ringmq.remoting.body.GroupBodies.RetryPolicyBody;
 import io.ringmq.remoting.cluster.GroupRules;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,20 +17,23 @@ import org.jspecify.annotations.Nullable;
  * Instances are immutable.
  */
 public final class GroupOptions {
-    private static final GroupOptions NONE = new GroupOptions(null, null, null, null, null);
+    private static final GroupOptions NONE = new GroupOptions(null, null, null, null, null, Map.of());
 
     private final @Nullable Boolean enabled;
     private final @Nullable Integer maxRetries;
     private final @Nullable String retryPolicy;
     private final @Nullable Boolean ordered;
     private final @Nullable Integer priorityFactor;
+    private final Map<String, String> liteAttributes;
 
     private GroupOptions(
             @Nullable Boolean enabled,
             @Nullable Integer maxRetries,
             @Nullable String retryPolicy,
             @Nullable Boolean ordered,
-            @Nullable Integer priorityFactor) {
+            @Nullable Integer priorityFactor,
+            Map<String, String> liteAttributes) {
+        this.liteAttributes = liteAttributes;
         this.enabled = enabled;
         this.maxRetries = maxRetries;
         this.retryPolicy = retryPolicy;
@@ -42,7 +48,7 @@ public final class GroupOptions {
 
     /** Returns a copy that sets whether the group's consumers receive messages. */
     public GroupOptions withEnabled(boolean consuming) {
-        return new GroupOptions(consuming, maxRetries, retryPolicy, ordered, priorityFactor);
+        return new GroupOptions(consuming, maxRetries, retryPolicy, ordered, priorityFactor, liteAttributes);
     }
 
     /**
@@ -53,7 +59,7 @@ public final class GroupOptions {
         if (retries < 0) {
             throw new IllegalArgumentException("the number of retries must be at least 0 but is " + retries);
         }
-        return new GroupOptions(enabled, retries, retryPolicy, ordered, priorityFactor);
+        return new GroupOptions(enabled, retries, retryPolicy, ordered, priorityFactor, liteAttributes);
     }
 
     /**
@@ -71,7 +77,8 @@ public final class GroupOptions {
                 maxRetries,
                 new RetryPolicyBody(RetryPolicyBody.Type.CUSTOMIZED, null, delaysMs).encode(),
                 ordered,
-                priorityFactor);
+                priorityFactor,
+                liteAttributes);
     }
 
     /**
@@ -79,7 +86,7 @@ public final class GroupOptions {
      * Consumers of this SDK choose that in their builders.
      */
     public GroupOptions withOrdered(boolean inOrder) {
-        return new GroupOptions(enabled, maxRetries, retryPolicy, inOrder, priorityFactor);
+        return new GroupOptions(enabled, maxRetries, retryPolicy, inOrder, priorityFactor, liteAttributes);
     }
 
     /**
@@ -91,10 +98,38 @@ public final class GroupOptions {
         if (percent < 0 || percent > Priorities.FULL_FACTOR) {
             throw new IllegalArgumentException("the priority factor must be 0 to 100 but is " + percent);
         }
-        return new GroupOptions(enabled, maxRetries, retryPolicy, ordered, percent);
+        return new GroupOptions(enabled, maxRetries, retryPolicy, ordered, percent, liteAttributes);
+    }
+
+    /**
+     * Returns a copy that binds the group to a parent topic, whose lite topics its consumers then subscribe to. The copy
+     * also makes the group {@linkplain #withOrdered ordered}, unless that is specified.
+     */
+    public GroupOptions withLiteParent(String topic) {
+        NameChecks.topic(topic);
+        return (ordered == null ? withOrdered(true) : this).withLiteAttribute(LiteSettings.BIND_TOPIC, topic);
+    }
+
+    /**
+     * Returns a copy that sets one of RocketMQ's attributes for lite topics, such as {@code lite.sub.model=Exclusive}.
+     *
+     * @param value empty to remove the attribute
+     * @throws IllegalArgumentException if the name is unknown, or the value is invalid
+     */
+    public GroupOptions withLiteAttribute(String name, String value) {
+        if (!name.startsWith(LiteSettings.PREFIX)) {
+            throw new IllegalArgumentException(
+                    "the name of an attribute for lite topics begins with " + LiteSettings.PREFIX);
+        }
+        if (!value.isEmpty()) {
+            var unused = LiteSettings.NONE.changedBy(Map.of(name, value));
+        }
+        Map<String, String> changed = new TreeMap<>(liteAttributes);
+        changed.put(name, value);
+        return new GroupOptions(enabled, maxRetries, retryPolicy, ordered, priorityFactor, changed);
     }
 
     GroupRules.Change change() {
-        return new GroupRules.Change(enabled, null, maxRetries, retryPolicy, ordered, priorityFactor);
+        return new GroupRules.Change(enabled, null, maxRetries, retryPolicy, ordered, priorityFactor, liteAttributes);
     }
 }

@@ -4,8 +4,11 @@ import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.message.Priorities;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -17,11 +20,24 @@ import java.util.stream.Collectors;
  * @param retryDelays the delays before the first, second and later retries; empty if the broker's delay levels are used
  * @param ordered see {@link GroupOptions#withOrdered}
  * @param priorityFactor see {@link GroupOptions#withPriorityFactor}
+ * @param liteAttributes see {@link GroupOptions#withLiteAttribute}; sorted by name
  */
 public record GroupSettings(
-        boolean enabled, int maxRetries, List<Duration> retryDelays, boolean ordered, int priorityFactor) {
+        boolean enabled,
+        int maxRetries,
+        List<Duration> retryDelays,
+        boolean ordered,
+        int priorityFactor,
+        Map<String, String> liteAttributes) {
     public GroupSettings {
         retryDelays = List.copyOf(retryDelays);
+        liteAttributes = Collections.unmodifiableMap(new TreeMap<>(liteAttributes));
+    }
+
+    /** Creates the settings of a group without lite topics. */
+    public GroupSettings(
+            boolean enabled, int maxRetries, List<Duration> retryDelays, boolean ordered, int priorityFactor) {
+        this(enabled, maxRetries, retryDelays, ordered, priorityFactor, Map.of());
     }
 
     /** Creates the settings of an unordered group with the default priority factor. */
@@ -35,7 +51,8 @@ public record GroupSettings(
                 body.retryMaxTimes(),
                 GroupRules.retryDelaysMs(body).stream().map(Duration::ofMillis).toList(),
                 body.consumeMessageOrderly(),
-                Integer.parseInt(GroupRules.priorityFactor(body)));
+                Integer.parseInt(GroupRules.priorityFactor(body)),
+                GroupRules.lite(body).attributes());
     }
 
     /** Returns a human-readable summary, such as {@code enabled, 16 retries}. */
@@ -49,6 +66,9 @@ public record GroupSettings(
                 + (maxRetries == 1 ? " retry" : " retries")
                 + (delays.isEmpty() ? "" : " after " + delays)
                 + (ordered ? ", ordered" : "")
-                + (priorityFactor == Priorities.FULL_FACTOR ? "" : ", priority factor " + priorityFactor);
+                + (priorityFactor == Priorities.FULL_FACTOR ? "" : ", priority factor " + priorityFactor)
+                + liteAttributes.entrySet().stream()
+                        .map(attribute -> ", " + attribute)
+                        .collect(Collectors.joining());
     }
 }

@@ -7,6 +7,7 @@ import io.ringmq.client.admin.GroupDescription.Subscribed;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.body.ReportBody;
 import io.ringmq.remoting.cluster.GroupRules;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import java.util.Collection;
@@ -114,7 +115,7 @@ public final class Groups {
     public boolean create(String group, GroupOptions options) {
         NameChecks.group(group);
         Objects.requireNonNull(options, "the options are null");
-        RingResults<Optional<SubscriptionGroupBody>> before = cluster.each(ring -> config(ring, group));
+        RingResults<Optional<SubscriptionGroupBody>> before = cluster.each(ring -> config(ring, group, options));
         List<SubscriptionGroupBody> existing =
                 before.values().values().stream().flatMap(Optional::stream).toList();
         Command request = GroupRules.create(
@@ -142,10 +143,12 @@ public final class Groups {
         NameChecks.group(group);
         Objects.requireNonNull(options, "the options are null");
         Map<String, GroupSettings> after = new TreeMap<>();
-        cluster.then(RingResults.having(cluster.each(ring -> config(ring, group)), "group", group), (ring, current) -> {
-                    ring.change(GroupRules.change(current, options.change()));
-                    return GroupSettings.of(options.change().applyTo(current));
-                })
+        cluster.then(
+                        RingResults.having(cluster.each(ring -> config(ring, group, options)), "group", group),
+                        (ring, current) -> {
+                            ring.change(GroupRules.change(current, options.change()));
+                            return GroupSettings.of(options.change().applyTo(current));
+                        })
                 .changed()
                 .forEach((ring, settings) -> after.put(ring.name(), settings));
         return Collections.unmodifiableMap(after);
@@ -209,6 +212,15 @@ public final class Groups {
     static boolean exists(RingAdminClient ring, String group) {
         return ring.inspect(RequestCode.LIST_CLIENTS, Map.of(GROUP, group, "offset", 0, "limit", 0))
                 .isPresent();
+    }
+
+    /** Returns the settings before a change, and fails if the ring would ignore the change's attributes. */
+    private static Optional<SubscriptionGroupBody> config(RingAdminClient ring, String group, GroupOptions options) {
+        Map<String, String> lite = options.change().liteAttributes();
+        if (lite.values().stream().anyMatch(value -> !value.isEmpty())) {
+            var unused = Topics.isOtherThanParent(ring, TopicNames.AUTO_CREATE_TEMPLATE);
+        }
+        return config(ring, group);
     }
 
     private static Optional<SubscriptionGroupBody> config(RingAdminClient ring, String group) {

@@ -2,6 +2,7 @@ package io.ringmq.client.admin;
 
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
 import java.time.Duration;
 import java.util.Map;
@@ -81,6 +82,22 @@ public final class TopicOptions {
     public TopicOptions withRetention(Duration period) {
         String text = TopicRetention.format(TimeUnit.MILLISECONDS.convert(period));
         return withAttributes(attributes -> TopicRetention.with(attributes, text));
+    }
+
+    /**
+     * Returns a copy that sets after how long without a send a lite topic of this parent is deleted, with its unread
+     * messages. The period is rounded up to minutes.
+     *
+     * @param period at most 30 days; zero for no expiration
+     */
+    public TopicOptions withLiteExpiration(Duration period) {
+        if (period.isNegative() || period.compareTo(Duration.ofMinutes(LiteTopics.MAX_EXPIRATION_MINUTES)) > 0) {
+            throw new IllegalArgumentException("the expiration of lite topics is at most 30 days");
+        }
+        long minutes = period.plusMinutes(1).minusNanos(1).toMinutes();
+        return period.isZero()
+                ? withoutAttribute(LiteTopics.EXPIRATION)
+                : withAttribute(LiteTopics.EXPIRATION, Long.toString(minutes));
     }
 
     /** Returns a copy that gives the topic the retention of its ring. */

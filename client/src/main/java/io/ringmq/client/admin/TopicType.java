@@ -18,7 +18,9 @@ public enum TopicType {
     /** Messages with a priority. Simple consumers receive the highest priority first. Each queue holds one priority. */
     PRIORITY,
     /** Any message without a priority. */
-    MIXED;
+    MIXED,
+    /** Messages that each name a lite topic. See {@link Topics#createLite}. */
+    LITE;
 
     static final String ATTRIBUTE = "message.type";
 }

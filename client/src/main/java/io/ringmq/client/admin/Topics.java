@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -91,7 +92,7 @@ public final class Topics {
      * Creates a topic in every ring that lacks it. If other rings already have the topic, its settings are copied from
      * them. Producers can find the topic as soon as this method returns.
      *
-     * <p>Rings do not know each other's keys. A table is therefore never extended to more rings, and any other
+     * <p>Rings do not know each other's keys. A table or a parent of lite topics is therefore never extended to more rings, and any other
      * compacted topic is extended only if the options include its {@code cleanup.policy}.
      *
      * @return false if the topic was not created in any ring
@@ -115,11 +116,16 @@ public final class Topics {
         boolean isNewTable = existing.isEmpty() && TopicRules.isTable(options.apply(TopicRules.defaults(topic)));
         Command request =
                 EpochFields.withLastVersion(creation.get(), isNewTable ? TableAdmin.lastVersion(cluster, topic) : 0);
+        // A ring that does not respond may have the parent already.
+        RingAdminClient only = TopicRules.isParent(options.apply(TopicRules.defaults(topic)))
+                ? before.all().keySet().iterator().next()
+                : null;
         return cluster.then(before, (ring, config) -> {
-                    if (config.isEmpty()) {
+                    boolean creates = config.isEmpty() && (only == null || only.equals(ring));
+                    if (creates) {
                         ring.change(request);
                     }
-                    return config.isEmpty();
+                    return creates;
                 })
                 .changed()
                 .containsValue(true);
@@ -146,6 +152,51 @@ public final class Topics {
                     Reason.ALREADY_EXISTS, "topic '" + topic + "' exists, and is not compacted; choose another name");
         }
         return create(topic, options.withAttribute(TopicConfig.CLEANUP_POLICY, TopicConfig.COMPACTION));
+    }
+
+    /**
+     * Like {@link #create(String, TopicOptions)}, but creates a parent of lite topics. A parent has one queue, in the first
+     * ring by name. Select another ring with {@link AdminBuilder#rings}.
+     *
+     * @throws IllegalArgumentException if the options set several queues or another type
+     * @throws AdminException with {@link Reason#REFUSED} if a ring's release or feature level has no lite topics, or
+     *     with {@link Reason#ALREADY_EXISTS} if the topic exists and is no parent or contradicts the options; nothing is
+     *     changed in either case
+     */
+    public boolean createLite(String topic, TopicOptions options) {
+        NameChecks.topic(topic);
+        Objects.requireNonNull(options, "the options are null");
+        TopicSettings desired =
+                options.applyTo(new TopicSettings(1, 1, true, true, Map.of(TopicType.ATTRIBUTE, LiteTopics.TYPE)));
+        if (desired.readQueues() != 1 || desired.type() != TopicType.LITE) {
+            throw new IllegalArgumentException(
+                    "a parent of lite topics has one queue and the type lite; leave out the queues and the type");
+        }
+        if (cluster.each(ring -> isOtherThanParent(ring, topic)).all().containsValue(true)) {
+            throw new AdminException(
+                    Reason.ALREADY_EXISTS,
+                    "topic '" + topic + "' exists, and is not a parent of lite topics; choose another name");
+        }
+        return create(topic, options.withQueues(1).withType(TopicType.LITE));
+    }
+
+    /** Fails if the ring has no lite topics. An earlier release would accept their attributes without effect. */
+    static boolean isOtherThanParent(RingAdminClient ring, String topic) {
+        Command response = ring.query(
+                Command.request(RequestCode.LIST_LITE_TOPICS, Map.of("topic", topic, "from", "", "limit", "0")));
+        if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            throw new AdminException(
+                    Reason.REFUSED,
+                    "lite topics need feature level 5; upgrade all nodes, and run 'ringmq admin finalize'");
+        }
+        if (response.code() == ResponseCode.INVALID_PARAMETER) {
+            return true;
+        }
+        // Only a release with lite topics gets as far as the rights or the topic.
+        if (response.code() != ResponseCode.TOPIC_NOT_EXIST && response.code() != ResponseCode.NO_PERMISSION) {
+            var unused = RingAdminClient.successful(response);
+        }
+        return false;
     }
 
     /**

@@ -103,6 +103,11 @@ public final class ReceivedMessage {
         return property(PropertyNames.TAGS);
     }
 
+    /** Returns the lite topic, or null if there is none. */
+    public @Nullable String liteTopic() {
+        return property(PropertyNames.LITE_TOPIC);
+    }
+
     /** Returns the keys, or an empty list if there are none. */
     public List<String> keys() {
         String keys = property(PropertyNames.KEYS);

@@ -1,5 +1,7 @@
 package io.ringmq.client.producer;
 
+import io.ringmq.client.internal.Internal;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.PropertyNames;
 import java.nio.ByteBuffer;
@@ -74,6 +76,36 @@ public record Message(String topic, ByteBuffer body, Map<String, String> propert
     /** Returns the ordering key, or null if there is none. */
     public @Nullable String orderingKey() {
         return properties.get(PropertyNames.SHARDING_KEY);
+    }
+
+    /**
+     * Returns a copy for a lite topic, which the message creates if necessary. The message's topic must be a parent of lite
+     * topics. Messages that one thread sends to a lite topic are stored in the order in which they were sent.
+     *
+     * @param name 1 to 64 characters from {@code [a-zA-Z0-9_-]}
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    public Message withLiteTopic(String name) {
+        String reason = LiteTopics.reasonInvalid(name);
+        if (reason != null) {
+            throw new IllegalArgumentException(reason);
+        }
+        return withReserved(PropertyNames.LITE_TOPIC, name);
+    }
+
+    /** Returns the lite topic, or null if there is none. */
+    public @Nullable String liteTopic() {
+        return properties.get(PropertyNames.LITE_TOPIC);
+    }
+
+    /** Returns the selector that keeps the message in order, or null if any queue will do. */
+    @Internal
+    public @Nullable QueueSelector orderingSelector() {
+        if (liteTopic() != null) {
+            return (queues, message) -> queues.get(0);
+        }
+        String key = orderingKey();
+        return key == null ? null : QueueSelector.byKey(key);
     }
 
     /**

@@ -61,10 +61,8 @@ final class RoundRobin {
      * Returns the queue choice for a message: the queue of its ordering key if it has one, or else the next in turn.
      */
     BiFunction<List<MessageQueue>, Set<String>, MessageQueue> choiceFor(Message message) {
-        String key = message.orderingKey();
-        return key == null
-                ? this::next
-                : (queues, avoided) -> QueueSelector.byKey(key).select(queues, message);
+        QueueSelector selector = message.orderingSelector();
+        return selector == null ? this::next : (queues, avoided) -> selector.select(queues, message);
     }
 
     /**

@@ -19,8 +19,7 @@ public record SendOptions(Duration timeout, @Nullable QueueSelector selector) {
     /** Returns the selector for a message, or null if any queue will do. */
     @Nullable
     QueueSelector selectorFor(Message message) {
-        String key = message.orderingKey();
-        return selector == null && key != null ? QueueSelector.byKey(key) : selector;
+        return selector == null ? message.orderingSelector() : selector;
     }
 
     /** Returns a copy with the given timeout, which includes retries and must be positive. */

@@ -103,8 +103,8 @@ record StepPlacement(String ring, String topic, List<Integer> queueIds) {
             throw new ClientException(
                     "nothing was sent: no broker allows writing to topic '" + route.topic() + "' at present", null);
         }
-        String key = message.orderingKey();
-        return key == null ? route.writable() : List.of(QueueSelector.byKey(key).select(route.writable(), message));
+        QueueSelector selector = message.orderingSelector();
+        return selector == null ? route.writable() : List.of(selector.select(route.writable(), message));
     }
 
     private static List<String> common(Map<String, Set<String>> ringsByPart) {

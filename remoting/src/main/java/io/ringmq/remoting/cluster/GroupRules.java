@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.GroupBodies.RetryPolicyBody.Exponential;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
 import io.ringmq.remoting.header.GroupHeaders.GetSubscriptionGroupConfigHeader;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +24,30 @@ public final class GroupRules {
     /** The most delays that are listed for an exponential policy. The list ends earlier if the delays reach their maximum. */
     private static final int MAX_EXPONENTIAL_DELAYS = 64;
 
-    /** A change to a group. A component that is null keeps the current value. */
+    /**
+     * A change to a group. A component that is null keeps the current value.
+     *
+     * @param liteAttributes the {@link LiteSettings} to set; an empty value removes one
+     */
     public record Change(
             @Nullable Boolean enabled,
             @Nullable Boolean broadcast,
             @Nullable Integer maxRetries,
             @Nullable String retryPolicy,
             @Nullable Boolean ordered,
-            @Nullable Integer priorityFactor) {
+            @Nullable Integer priorityFactor,
+            Map<String, String> liteAttributes) {
+        /** Creates a change that keeps the attributes for lite topics. */
+        public Change(
+                @Nullable Boolean enabled,
+                @Nullable Boolean broadcast,
+                @Nullable Integer maxRetries,
+                @Nullable String retryPolicy,
+                @Nullable Boolean ordered,
+                @Nullable Integer priorityFactor) {
+            this(enabled, broadcast, maxRetries, retryPolicy, ordered, priorityFactor, Map.of());
+        }
+
         public SubscriptionGroupBody applyTo(SubscriptionGroupBody current) {
             return new SubscriptionGroupBody(
                     current.groupName(),
@@ -45,9 +63,22 @@ public final class GroupRules {
                     current.notifyConsumerIdsChangedEnable(),
                     current.groupSysFlag(),
                     current.consumeTimeoutMinutes(),
-                    priorityFactor == null
-                            ? current.attributes()
-                            : Map.of("+" + Priorities.FACTOR, priorityFactor.toString()));
+                    attributes(current));
+        }
+
+        /** A ring that lacks the group needs the unchanged attributes too. */
+        private Map<String, String> attributes(SubscriptionGroupBody current) {
+            if (priorityFactor == null && liteAttributes.isEmpty()) {
+                return current.attributes();
+            }
+            Map<String, String> changes = new TreeMap<>();
+            changes.put(
+                    "+" + Priorities.FACTOR,
+                    priorityFactor == null ? GroupRules.priorityFactor(current) : priorityFactor.toString());
+            Map<String, String> lite = new TreeMap<>(lite(current).attributes());
+            lite.putAll(liteAttributes);
+            lite.forEach((name, value) -> changes.put((value.isEmpty() ? "-" : "+") + name, value));
+            return changes;
         }
     }
 
@@ -61,7 +92,20 @@ public final class GroupRules {
                 && a.retryQueueNums() == b.retryQueueNums()
                 && a.retryMaxTimes() == b.retryMaxTimes()
                 && retryDelaysMs(a).equals(retryDelaysMs(b))
-                && priorityFactor(a).equals(priorityFactor(b));
+                && priorityFactor(a).equals(priorityFactor(b))
+                && lite(a).equals(lite(b));
+    }
+
+    /** Returns the attributes for lite topics, unchecked, from a group or from a request that changes them. */
+    public static LiteSettings lite(SubscriptionGroupBody group) {
+        Map<String, String> attributes = new TreeMap<>();
+        group.attributes().forEach((change, value) -> {
+            String name = change.startsWith("+") ? change.substring(1) : change;
+            if (name.startsWith(LiteSettings.PREFIX)) {
+                attributes.put(name, value);
+            }
+        });
+        return new LiteSettings(attributes);
     }
 
     /** Returns the delays before the first, second and later retries; empty if the broker's delay levels are used. */

@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
@@ -71,6 +72,11 @@ public final class TopicRules {
         return isCompacted(topic) && topic.writeQueueNums() == 1;
     }
 
+    /** Returns whether a topic with these settings is meant as a parent of lite topics, which belongs in one ring. */
+    public static boolean isParent(TopicConfig topic) {
+        return LiteTopics.requestsParent(topic.attributes());
+    }
+
     private static boolean isCompacted(TopicConfig topic) {
         return TopicConfig.requestsCompaction(topic.attributes());
     }
@@ -82,7 +88,7 @@ public final class TopicRules {
     /**
      * Returns the request for the rings that lack a topic. It copies the settings from the rings that have the topic.
      *
-     * <p>Rings do not know each other's keys. The result is therefore empty for an existing table, and for any other compacted topic unless the options ask for compaction.
+     * <p>Rings do not know each other's keys. The result is therefore empty for an existing table or parent of lite topics, and for any other compacted topic unless the options ask for compaction.
      *
      * @param existing the settings in the rings that have the topic
      * @param conflict creates the exception to throw if the options contradict existing settings
@@ -99,7 +105,9 @@ public final class TopicRules {
         }
         boolean isTable = existing.size() == 1 && isTable(existing.get(0));
         boolean compacted = existing.stream().anyMatch(TopicRules::isCompacted);
-        return isTable || (compacted && !isCompacted(options.apply(defaults(topic))))
+        return isTable
+                        || existing.stream().anyMatch(TopicRules::isParent)
+                        || (compacted && !isCompacted(options.apply(defaults(topic))))
                 ? Optional.empty()
                 : Optional.of(
                         existing.isEmpty()

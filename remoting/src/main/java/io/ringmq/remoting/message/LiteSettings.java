@@ -20,7 +20,7 @@ public record LiteSettings(Map<String, String> attributes) {
     public static final int MAX_QUOTA = 10_000;
     public static final LiteSettings NONE = new LiteSettings(Map.of());
 
-    private static final String PREFIX = "lite.";
+    public static final String PREFIX = "lite.";
 
     /** Sizes a queue that only RocketMQ's broker has. It is stored and has no effect. */
     private static final String MAX_EVENTS = "lite.sub.client.max.event.cnt";

@@ -39,6 +39,13 @@ public final class LiteTopics {
         return TYPE.equals(attributes.get(TYPE_ATTRIBUTE));
     }
 
+    /** Returns whether a change of a topic's attributes may delete lite topics that would have stayed. */
+    public static boolean expiresSooner(Map<String, String> before, Map<String, String> after) {
+        int was = expirationMinutes(before);
+        int is = expirationMinutes(after);
+        return requestsParent(before) && is > 0 && (was <= 0 || is < was);
+    }
+
     /** Returns the expiration of a parent's lite topics, 0 if they do not expire, or -1 if the attribute is invalid. */
     public static int expirationMinutes(Map<String, String> attributes) {
         String value = attributes.getOrDefault(EXPIRATION, "0");

@@ -46,6 +46,11 @@ public enum Cause {
             "User {user} at {address} is refused, because it lacks the right {action} on {resource}.",
             "If that user is meant to consume as this group, grant the right.",
             "ringmq acl allow {user} {action} {resource}"),
+    LITE_NO_PARENT(
+            CRITICAL,
+            "Group {group} consumes the lite topics of {topic}, but no parent of lite topics has that name.",
+            "Bind the group to another topic with --lite, or create the parent.",
+            "ringmq topic create {topic} --lite"),
     NO_CONSUMER(
             CRITICAL,
             "No consumer of group {group} is connected, and its lag is {messages}.",
@@ -111,6 +116,16 @@ public enum Cause {
             "Client {client} has not finished message {message} of queue {place} for {age}. It hangs, or does not acknowledge or commit.",
             "Take a thread dump of that client, and check that it acknowledges every message. The command prints the message.",
             "ringmq consume {topic} --queue {ringQueue} --from {offset} --count 1 --verbose"),
+    LITE_BLOCKED(
+            CRITICAL,
+            "Lite topic {liteTopic} of {topic} has waited for {age} behind message {message}, which is in attempt {attempts}. Its consumer {client} hangs, keeps failing, or has suspended it.",
+            "Read the log of that client. The command skips the message, so save it first with 'ringmq message'.",
+            "ringmq lite reset {group} {topic} {liteTopic} --to {nextOffset}"),
+    LITE_UNREAD(
+            CRITICAL,
+            "Lite topic {liteTopic} of {topic} has a connected subscriber, which does not receive from it. Its lag is {messages}.",
+            "Check that the consumers still ask for messages, or restart them.",
+            "ringmq lite describe {topic} {liteTopic}"),
     UNREAD_QUEUE(
             CRITICAL,
             "Consumers are connected, but none reads queue {place}, whose lag is {messages}.",
@@ -176,6 +191,11 @@ public enum Cause {
             "No consumer of group {group} is connected, and no message waits for it.",
             "If the application runs, check its group, address and credentials, and read its log.",
             ""),
+    LITE_NO_SUBSCRIPTIONS(
+            INFO,
+            "The consumers of {group} subscribe to no lite topic of {topic}, so they receive nothing.",
+            "Let the application call subscribeLite, or make the group a wildcard group.",
+            "ringmq lite list {topic}"),
     BROADCASTS(
             INFO, "Group {group} broadcasts to {members} consumers, which keep their progress to themselves.", "", ""),
     HEALTHY(INFO, "Group {group} is healthy. Consumers: {members}. Lag: {messages}.", "", ""),
@@ -185,6 +205,11 @@ public enum Cause {
             "If that is intended, skip these messages.",
             "ringmq group reset {group} {topic} --to last --dry-run"),
 
+    LITE_UNSUBSCRIBED(
+            INFO,
+            "The lag includes lite topics without a connected subscriber, such as {liteTopic} of {topic}, whose lag is {messages}.",
+            "Their messages wait for a subscriber, until they expire.",
+            "ringmq lite describe {topic} {liteTopic}"),
     RING_STOPPED(CRITICAL, "Ring {ring} takes no messages: {detail}", "Follow that advice.", "ringmq cluster status"),
     RING_DEGRADED(WARNING, "Ring {ring} needs attention: {detail}", "Follow that advice.", "ringmq cluster status"),
     NOT_CHECKED(WARNING, "Not checked: {detail}", "Remove that obstacle, and run the check again.", ""),

@@ -10,6 +10,8 @@ public final class ExplainException extends RuntimeException {
     public enum Reason {
         /** The message is the name of what does not exist. */
         NOT_FOUND,
+        /** The subject exists, but the request does not apply to it. */
+        INVALID,
         FORBIDDEN,
         UNAVAILABLE
     }

@@ -289,6 +289,10 @@ final class GroupChecks {
                         && !TopicNames.isRetry(queue.topic().name()))
                 .filter(queue ->
                         queue.topic().subscribed() || evidence.members().isEmpty())
+                .filter(queue -> {
+                    GroupFacts.LiteFacts lite = queue.lite();
+                    return lite == null || LiteTopicChecks.isBehind(evidence, lite);
+                })
                 .map(Queue::topic)
                 .collect(Collectors.toCollection(() -> Collections.newSetFromMap(new IdentityHashMap<>())));
         if (behind.isEmpty()) {

@@ -50,6 +50,12 @@ final class GroupEvidence {
             QueueFacts facts,
             @Nullable QueueRead read,
             boolean readAtLeader) {
+        /** Returns the group's lite topics if this is the queue of their parent. */
+        GroupFacts.@Nullable LiteFacts lite() {
+            GroupFacts.LiteFacts lite = progress.lite();
+            return lite != null && lite.isParent() && lite.parent().equals(topic.name()) ? lite : null;
+        }
+
         long lagMs() {
             return Objects.requireNonNullElse(facts.lagMs(), 0L);
         }

@@ -111,6 +111,10 @@ public final class GroupExplainer {
         }
         drafts.addAll(GroupChecks.of(evidence));
         drafts.addAll(QueueChecks.of(evidence));
+        drafts.addAll(LiteTopicChecks.of(evidence));
+        if (drafts.stream().anyMatch(draft -> draft.cause() == Cause.LITE_NO_PARENT)) {
+            drafts.removeIf(draft -> draft.cause() == Cause.MISSING_TOPIC);
+        }
         // The rates say nothing about the future of a group that something holds up.
         if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.UNREAD_QUEUE) <= 0)) {
             drafts.removeIf(
@@ -118,9 +122,9 @@ public final class GroupExplainer {
         }
         // The silent rings may have the topic, its other queues, or the backlog.
         drafts.removeIf(draft -> !isComplete
-                && EnumSet.of(Cause.MISSING_TOPIC, Cause.IDLE_MEMBERS, Cause.IDLE_GROUP)
+                && EnumSet.of(Cause.MISSING_TOPIC, Cause.LITE_NO_PARENT, Cause.IDLE_MEMBERS, Cause.IDLE_GROUP)
                         .contains(draft.cause()));
-        if (drafts.stream().allMatch(draft -> draft.cause() == Cause.FORMER_TOPIC)) {
+        if (drafts.stream().allMatch(draft -> draft.cause().compareTo(Cause.HEALTHY) > 0)) {
             drafts.add(Cause.HEALTHY.with());
         }
         Map<Cause, Integer> counts = new EnumMap<>(Cause.class);
@@ -162,7 +166,9 @@ public final class GroupExplainer {
         Blocked blocked = draft.blocked();
         boolean mayHang = draft.cause() == Cause.UNFINISHED_MESSAGE || draft.cause() == Cause.ORDERED_BLOCKED;
         if (blocked == null
-                || !(mayHang || draft.cause() == Cause.ORDERED_FAILS || draft.cause() == Cause.BATCH_OF_DEPARTED)) {
+                || !(mayHang
+                        || EnumSet.of(Cause.ORDERED_FAILS, Cause.BATCH_OF_DEPARTED, Cause.LITE_BLOCKED)
+                                .contains(draft.cause()))) {
             return CompletableFuture.completedFuture(draft);
         }
         CompletableFuture<Draft> named = messageId(blocked)

@@ -92,6 +92,7 @@ public record GroupFacts(
      * @param overflowing whether the leader has had to forget the progress of queues that are in use
      * @param queues the queues with a lag first; at most a few thousand of {@code totalQueues}
      * @param archiveProblem why the archive cannot be read, or null
+     * @param lite null unless the group is bound to a parent of lite topics
      */
     public record Progress(
             boolean exists,
@@ -106,7 +107,33 @@ public record GroupFacts(
             List<QueueFacts> queues,
             int totalQueues,
             @Nullable Retries retries,
-            @Nullable String archiveProblem) {}
+            @Nullable String archiveProblem,
+            @Nullable LiteFacts lite) {}
+
+    /**
+     * The state of a group that is bound to a parent of lite topics.
+     *
+     * @param isParent false if this ring lacks the topic, or has it as an ordinary one
+     * @param oldest the lite topics with the oldest batches in flight and with the oldest backlogs; a few hundred at most
+     */
+    public record LiteFacts(
+            String parent, boolean isParent, boolean wildcard, long subscriptions, List<LiteTopicFacts> oldest) {}
+
+    /**
+     * A lite topic in which the group has unfinished messages.
+     *
+     * @param parentOffset the parent's offset of the message at {@code offset}
+     * @param lagMs the age of that message; 0 if it is unknown
+     * @param subscribers some client ids; {@code *} stands for all members of a wildcard group
+     */
+    public record LiteTopicFacts(
+            String name,
+            long offset,
+            long parentOffset,
+            long lag,
+            long lagMs,
+            List<String> subscribers,
+            @Nullable Batch batch) {}
 
     /**
      * A topic that the group subscribes to or has offsets in.

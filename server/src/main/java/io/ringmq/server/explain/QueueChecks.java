@@ -73,6 +73,7 @@ final class QueueChecks {
         List<Draft> found = new ArrayList<>();
         evidence.queues().stream()
                 .filter(queue -> queue.facts().lag() > 0
+                        && queue.lite() == null
                         && queue.progress().enabled()
                         && queue.topic().readable())
                 .sorted(Comparator.comparingLong(Queue::lagMs).reversed())

@@ -40,6 +40,7 @@ public final class LiteQueries {
      */
     public record Row(
             String name,
+            String ring,
             long start,
             long end,
             @Nullable Long parentOffset,

@@ -85,6 +85,7 @@ final class ExplainEndpoints {
             throw switch (e.reason()) {
                 case NOT_FOUND -> client.topology().notFound(kind, String.valueOf(e.getMessage()));
                 case FORBIDDEN -> ApiException.forbidden(e.getMessage());
+                case INVALID -> ApiException.refused(e.getMessage());
                 case UNAVAILABLE -> ApiException.unavailable(e.getMessage());
             };
         }

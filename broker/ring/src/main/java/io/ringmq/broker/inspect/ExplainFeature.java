@@ -6,8 +6,10 @@ import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupMembers;
+import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.pop.LiteBatches;
 import io.ringmq.broker.pop.PopView;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
@@ -44,6 +46,8 @@ public final class ExplainFeature implements Feature {
     public record Sources(
             GroupMembers membership,
             PopView pops,
+            LiteView lite,
+            LiteBatches liteBatches,
             LockView locks,
             FilterCompiler filters,
             Supplier<MessageCounts> counts,

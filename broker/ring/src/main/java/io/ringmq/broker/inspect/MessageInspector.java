@@ -52,10 +52,12 @@ final class MessageInspector {
     private final ExplainFeature.Sources sources;
     private final ConsumerActivity activity;
     private final MessageBrowser browser;
+    private final LiteInspector lite;
 
     MessageInspector(RingServices ring, ExplainFeature.Sources sources) {
         this.sources = sources;
         view = ring.view();
+        lite = new LiteInspector(ring, sources);
         stored = ring.stored();
         activity = ring.traffic().consumers();
         browser = new MessageBrowser(ring.identity().ringName(), ring.group().log(), view, stored);
@@ -163,7 +165,9 @@ final class MessageInspector {
 
     /** The offset of a group may still be before a message that it has sent back, so only a pop outweighs a copy. */
     private GroupState state(String group, WireMessage message, ByteBuffer bytes, MessageCounts counts) {
-        GroupState original = inQueue(group, message.topic(), message.queueId(), message.queueOffset(), 0);
+        GroupState original = Objects.requireNonNullElseGet(
+                lite.state(group, message),
+                () -> inQueue(group, message.topic(), message.queueId(), message.queueOffset(), 0));
         if (original.state() == State.IN_FLIGHT && original.basis() == Basis.KNOWN) {
             return original;
         }

@@ -111,7 +111,8 @@ final class ProgressInspector {
                 queues,
                 topics.stream().mapToInt(view::readQueues).sum(),
                 samples.retries(group, counts, lags, nowMs, visibility),
-                queues.stream().anyMatch(QueueFacts::archived) ? archiveProblem() : null);
+                queues.stream().anyMatch(QueueFacts::archived) ? archiveProblem() : null,
+                new LiteInspector(ring, sources).facts(group, config, visibility));
     }
 
     private List<String> topics() {
@@ -236,6 +237,7 @@ final class ProgressInspector {
 
     private boolean pops(String topic) {
         return TopicNames.isPopRetry(topic)
+                || view.liteProgress(group, topic) != null
                 || sources.pops().mode(group, topic).pop()
                 || (profile != null && profile.consumeType() == ConsumeType.CONSUME_POP)
                 || Arrays.stream(view.usedQueues(topic))

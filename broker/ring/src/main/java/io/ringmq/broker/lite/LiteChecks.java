@@ -27,8 +27,10 @@ public final class LiteChecks {
             return parent;
         }
         TopicConfig config = view.topic(topic);
-        throw new RefusedException(
-                config == null ? Reason.UNKNOWN_TOPIC : Reason.INVALID, notParent(topic, config, view.featureLevel()));
+        Reason reason = view.featureLevel() < FeatureLevel.LEVEL_5
+                ? Reason.FEATURE_LEVEL
+                : config == null ? Reason.UNKNOWN_TOPIC : Reason.INVALID;
+        throw new RefusedException(reason, notParent(topic, config, view.featureLevel()));
     }
 
     /**

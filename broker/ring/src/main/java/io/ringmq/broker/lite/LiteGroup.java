@@ -82,6 +82,10 @@ public final class LiteGroup {
         return settings;
     }
 
+    public long subscriptions() {
+        return subscriptions;
+    }
+
     /** Returns the subscriber that a client receives as, or null if the client has no subscriptions. */
     public @Nullable Subscriber subscriberOf(String clientId) {
         return settings.isWildcard() ? everyMember : byClientId.get(clientId);

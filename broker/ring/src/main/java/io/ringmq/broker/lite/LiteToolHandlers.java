@@ -69,6 +69,7 @@ final class LiteToolHandlers {
         boolean isEmpty = topic.messages() == 0;
         return new Row(
                 topic.name(),
+                ring.identity().ringName(),
                 topic.start,
                 topic.end,
                 isEmpty ? null : topic.firstPosition,

@@ -8,6 +8,8 @@ import io.ringmq.broker.compaction.RowView;
 import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.group.MemberTable;
+import io.ringmq.broker.lite.LiteParent;
+import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.state.SharedState;
@@ -44,6 +46,7 @@ public final class ServiceMetrics {
     private final ConsumerLag lag;
     private final Budgets budgets;
     private final RowView rows;
+    private final LiteView lite;
     private final Throttle throttle;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
@@ -57,6 +60,7 @@ public final class ServiceMetrics {
             TransactionState transactions,
             Supplier<MessageCounts> counts,
             RowView rows,
+            LiteView lite,
             Budgets budgets,
             Throttle throttle,
             BackupFeature backup,
@@ -72,6 +76,7 @@ public final class ServiceMetrics {
         this.transactions = transactions;
         this.budgets = budgets;
         this.rows = rows;
+        this.lite = lite;
         this.throttle = throttle;
         lag = new ConsumerLag(state, traffic, clients, counts);
     }
@@ -102,6 +107,7 @@ public final class ServiceMetrics {
         }
         if (leads) {
             state(samples, names);
+            liteTopics(samples, names);
             clients(samples, names);
             lag.collect(samples, names, nowMs);
         }
@@ -207,6 +213,26 @@ public final class ServiceMetrics {
                             "Total dead letters of a group. The topic is its dead-letter topic.",
                             flow.messages());
         }
+    }
+
+    private void liteTopics(Samples samples, SeriesSelector names) {
+        List<LiteParent> parents = lite.parents().stream()
+                .sorted(Comparator.comparingInt(LiteParent::id))
+                .toList();
+        SeriesSelector.Split<LiteParent> split = names.split(parents, LiteParent::name, parent -> "");
+        split.named().forEach(parent -> liteTopics(samples.with("topic", parent.name()), List.of(parent)));
+        liteTopics(samples.with("topic", SeriesSelector.OTHER), split.others());
+    }
+
+    private static void liteTopics(Samples samples, List<LiteParent> parents) {
+        samples.gauge(
+                "ringmq_lite_topics",
+                "Lite topics with messages, by parent.",
+                parents.stream().mapToLong(LiteParent::names).sum());
+        samples.gauge(
+                "ringmq_lite_subscriptions",
+                "Subscriptions to lite topics, by parent.",
+                parents.stream().mapToLong(LiteParent::subscriptions).sum());
     }
 
     private List<Flow> deadLetters(Collection<TopicConfig> topics) {

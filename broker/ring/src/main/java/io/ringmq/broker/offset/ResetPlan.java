@@ -3,6 +3,7 @@ package io.ringmq.broker.offset;
 import io.ringmq.broker.message.Retry;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Lag;
+import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.PopProgress;
 import io.ringmq.broker.state.RetryFence;
@@ -85,13 +86,15 @@ public final class ResetPlan {
 
     private Move move(int queueId, long to) {
         Lag lag = view.lag(group, topic, queueId);
-        if (view.liteProgress(group, topic) != null) {
-            // Finished and unfinished messages of lite topics are mixed in their parent, so both counts are upper
-            // bounds.
-            long unfinished = counts.lag(group, topic, lag);
-            long skipped = Math.min(unfinished, counts.between(topic, queueId, lag.next(), to));
+        LiteProgress lite = view.liteProgress(group, topic);
+        if (lite != null) {
+            // A parent mixes finished and unfinished messages, so both counts are upper bounds.
+            long unconsumed = lite.unconsumed();
+            // A lite topic to which the group has never subscribed may have the oldest message.
+            long from = unconsumed > lite.lag() ? lag.minOffset() : lag.next();
+            long skipped = Math.min(unconsumed, counts.between(topic, queueId, from, to));
             long after = counts.between(topic, queueId, to, lag.maxOffset());
-            return new Move(queueId, to, Math.max(0, after - (unfinished - skipped)), skipped);
+            return new Move(queueId, to, Math.max(0, after - (unconsumed - skipped)), skipped);
         }
         PopProgress popped = view.popProgress(group, topic, queueId);
         long deliveredTo = popped == null ? lag.next() : popped.endOffset();

@@ -311,6 +311,12 @@ public final class LiteBatches implements StatePart {
         return releases;
     }
 
+    /** Returns the number of messages in the batch of a virtual queue, acknowledged or not; 0 if it has ended. */
+    public int size(int queueId) {
+        Open open = byId.get(queueId);
+        return open == null ? 0 : open.positions.size();
+    }
+
     /** Returns the number of batches in flight. */
     public int count() {
         return byId.size();

@@ -440,7 +440,15 @@ final class RingFeatures {
     private void addExplanations() {
         ExplainFeature explanations = new ExplainFeature(
                 ring,
-                new ExplainFeature.Sources(membership, parts.pops(), parts.locks(), filters, this::counts, archive),
+                new ExplainFeature.Sources(
+                        membership,
+                        parts.pops(),
+                        parts.lite().view(),
+                        parts.pops().lite(),
+                        parts.locks(),
+                        filters,
+                        this::counts,
+                        archive),
                 settings.retention());
         parts.deletions().listen(explanations::deleted);
         all.add(explanations);
@@ -514,6 +522,7 @@ final class RingFeatures {
                 parts.transactions(),
                 this::counts,
                 parts.rows().view(),
+                parts.lite().view(),
                 budgets(),
                 ring.throttle(),
                 backup,

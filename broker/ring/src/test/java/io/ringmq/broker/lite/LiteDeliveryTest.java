@@ -130,7 +130,7 @@ class LiteDeliveryTest {
         ring.send("a0");
         List<Received> first = ring.receive("one");
         RecordingOutcome<PopResult> waiting = ring.await("one");
-        ring.leader.beforeNextProposal(() -> ring.send("a1"));
+        ring.leader.beforeNextProposal(() -> ring.trySend("a", "a1"));
         ring.acknowledge(first);
         assertEquals("a1", bodies(LiteRing.messages(waiting)));
     }

@@ -20,6 +20,7 @@ import io.ringmq.client.admin.GroupSummary;
 import io.ringmq.client.admin.Groups;
 import io.ringmq.client.admin.Reset;
 import io.ringmq.client.admin.ResetTarget;
+import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.Explanation;
@@ -131,13 +132,18 @@ public final class GroupCommand {
                         queue.endOffset(),
                         queue.lag(),
                         queue.lag() == 0 ? null : queue.lagAge()));
-        return new Fields()
+        Fields fields = new Fields()
                 .with("name", group.summary().name())
                 .with("lag", group.summary().lag())
                 .with("outPerSecond", ReportFormat.rate(group.summary().outPerSecond()))
                 .with("deadLetters", group.summary().deadLetters())
-                .with("settings", table(group.settings()))
-                .with("consumers", consumers)
+                .with("settings", table(group.settings()));
+        group.settings().values().stream()
+                .map(GroupSettings::liteAttributes)
+                .filter(attributes -> !attributes.isEmpty())
+                .findFirst()
+                .ifPresent(attributes -> fields.with("liteAttributes", attributes));
+        return fields.with("consumers", consumers)
                 .with("subscriptions", subscriptions)
                 .with("queues", queues);
     }
@@ -163,7 +169,11 @@ public final class GroupCommand {
             @Mixin RingScope scope)
             throws IOException {
         GroupOptions options = flags.options();
+        if (flags.parent() == null && flags.hasLiteAttributes()) {
+            throw CliException.usage("--exclusive, --wildcard and --attribute are for lite topics; add --lite PARENT");
+        }
         scope.run(session, admin -> {
+            requireParent(admin, flags.parent());
             for (String name : names) {
                 boolean created = admin.groups().create(name, options);
                 session.output()
@@ -175,6 +185,22 @@ public final class GroupCommand {
         });
     }
 
+    /** Catches a mistyped parent. A user who may change a group need not be allowed to see the topic. */
+    private static void requireParent(Admin admin, @Nullable String parent) {
+        try {
+            if (parent != null
+                    && admin.topics().describe(parent).settings().values().stream()
+                            .noneMatch(settings -> settings.type() == TopicType.LITE)) {
+                throw new CliException("topic " + parent
+                        + " is not a parent of lite topics; create one with 'ringmq topic create --lite'");
+            }
+        } catch (AdminException e) {
+            if (e.reason() != AdminException.Reason.FORBIDDEN) {
+                throw e;
+            }
+        }
+    }
+
     @Command(name = "change", description = "Change the settings of a group. Other settings keep their values.")
     void change(
             @Parameters(paramLabel = "GROUP", description = "its name") String name,
@@ -183,10 +209,11 @@ public final class GroupCommand {
             throws IOException {
         if (flags.isEmpty()) {
             throw CliException.usage(
-                    "there is nothing to change; give --max-retries, --retry-delays, --ordered, --no-ordered, --priority-factor, --enable or --disable");
+                    "there is nothing to change; give --max-retries, --retry-delays, --ordered, --no-ordered, --priority-factor, --lite, --exclusive, --wildcard, --attribute, --enable or --disable");
         }
         GroupOptions options = flags.options();
         scope.run(session, admin -> {
+            requireParent(admin, flags.parent());
             Map<String, GroupSettings> settings = admin.groups().change(name, options);
             session.output()
                     .done(

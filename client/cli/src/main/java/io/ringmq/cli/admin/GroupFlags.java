@@ -2,9 +2,11 @@ package io.ringmq.cli.admin;
 
 import io.ringmq.cli.session.CliException;
 import io.ringmq.client.admin.GroupOptions;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.server.value.Counts;
 import io.ringmq.server.value.Durations;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -36,6 +38,27 @@ final class GroupFlags {
             description = "percentage of receives that honor priorities (default for a new group: 100)")
     private @Nullable String priorityFactor;
 
+    @Option(names = "--lite", paramLabel = "PARENT", description = "consume the lite topics of this parent, in order")
+    private @Nullable String parent;
+
+    @Option(
+            names = "--exclusive",
+            negatable = true,
+            description = "a lite topic has one subscriber, and a new one evicts the last")
+    private @Nullable Boolean exclusive;
+
+    @Option(
+            names = "--wildcard",
+            negatable = true,
+            description = "the members share all lite topics, without subscribing")
+    private @Nullable Boolean wildcard;
+
+    @Option(
+            names = {"-a", "--attribute"},
+            paramLabel = "NAME=VALUE",
+            description = "an attribute for lite topics, such as lite.sub.client.quota=5000; NAME= removes it")
+    private Map<String, String> attributes = Map.of();
+
     @Mixin
     private EnableFlags enabled = new EnableFlags();
 
@@ -44,6 +67,8 @@ final class GroupFlags {
                 && retryDelays == null
                 && ordered == null
                 && priorityFactor == null
+                && parent == null
+                && !hasLiteAttributes()
                 && enabled.value().isEmpty();
     }
 
@@ -66,6 +91,33 @@ final class GroupFlags {
                             : Stream.of(retryDelays.split(",", -1))
                                     .map(Durations::parse)
                                     .toList());
+        }
+        return withLiteAttributes(options);
+    }
+
+    @Nullable
+    String parent() {
+        return parent;
+    }
+
+    boolean hasLiteAttributes() {
+        return exclusive != null || wildcard != null || !attributes.isEmpty();
+    }
+
+    private GroupOptions withLiteAttributes(GroupOptions given) {
+        if (Boolean.TRUE.equals(exclusive) && Boolean.TRUE.equals(wildcard)) {
+            throw CliException.usage(
+                    "a wildcard group has no subscriptions, so it cannot be exclusive; give one of the two");
+        }
+        GroupOptions options = parent == null ? given : given.withLiteParent(parent);
+        if (exclusive != null) {
+            options = options.withLiteAttribute(LiteSettings.MODEL, exclusive ? LiteSettings.EXCLUSIVE : "");
+        }
+        if (wildcard != null) {
+            options = options.withLiteAttribute(LiteSettings.WILDCARD, wildcard ? "true" : "");
+        }
+        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+            options = options.withLiteAttribute(attribute.getKey(), attribute.getValue());
         }
         return options;
     }

@@ -17,6 +17,7 @@ import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.TopicSummary;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.Senders;
@@ -148,16 +149,26 @@ public final class TopicCommand {
                     List<String> names,
             @Option(names = "--compacted", description = "keep the last message of each key indefinitely")
                     boolean compacted,
+            @Option(names = "--lite", description = "a parent of lite topics, with one queue in one ring") boolean lite,
             @Mixin TopicFlags flags,
             @Mixin RingScope scope)
             throws IOException {
         TopicOptions options = flags.options();
+        boolean isParent = lite || flags.hasTypeLite();
+        if (isParent && compacted) {
+            throw CliException.usage("a parent of lite topics cannot be compacted; leave out one of the options");
+        }
+        if (!isParent && flags.hasLiteExpiration()) {
+            throw CliException.usage("--lite-expiration is for a parent of lite topics; add --lite");
+        }
         flags.warnOfUnknownAttributes(session.output());
         scope.run(session, admin -> {
             for (String name : names) {
                 boolean created = compacted
                         ? admin.topics().createCompacted(name, options)
-                        : admin.topics().create(name, options);
+                        : isParent
+                                ? admin.topics().createLite(name, options)
+                                : admin.topics().create(name, options);
                 session.output()
                         .done(
                                 created ? "Created topic " + name + "." : "Topic " + name + " exists already.",
@@ -192,7 +203,7 @@ public final class TopicCommand {
             throws IOException {
         if (flags.isEmpty()) {
             throw CliException.usage(
-                    "there is nothing to change; give --queues, --write-queues, --access, --type, --retention or --attribute");
+                    "there is nothing to change; give --queues, --write-queues, --access, --type, --retention, --lite-expiration or --attribute");
         }
         TopicOptions options = flags.options();
         flags.warnOfUnknownAttributes(session.output());
@@ -201,13 +212,19 @@ public final class TopicCommand {
 
             Losses losses = new Losses(
                     admin.backlogs().ofChange(name, options),
-                    shortensRetention(admin, options, topic) || skipsSegment(options, topic)
+                    shortensRetention(admin, options, topic)
+                                    || shortensExpiration(options, topic)
+                                    || skipsSegment(options, topic)
                             ? admin.backlogs().ofTopic(name)
                             : BacklogReport.NONE);
             losses.print(session.output());
             if (expiresMessages(options, topic)) {
                 confirmation.confirm(
                         session, "Remove the messages of topic " + name + " that are older than its new retention?");
+            }
+            if (shortensExpiration(options, topic) && topic.summary().messages() > 0) {
+                confirmation.confirm(
+                        session, "Delete the lite topics of " + name + " that have been idle for longer, read or not?");
             }
             long hidden = messagesHiddenBy(options, topic);
             if (hidden > 0) {
@@ -221,6 +238,12 @@ public final class TopicCommand {
                             "Changed topic " + name + ": " + ReportFormat.byRing(settings) + ".",
                             losses.addTo(new Fields().with("name", name).with("settings", table(settings))));
         });
+    }
+
+    private static boolean shortensExpiration(TopicOptions options, TopicDescription topic) {
+        return topic.settings().values().stream()
+                .anyMatch(before -> LiteTopics.expiresSooner(
+                        before.attributes(), options.applyTo(before).attributes()));
     }
 
     /** Returns whether a change gives up damaged messages in the log, whose number no ring knows in advance. */

@@ -5,6 +5,7 @@ import io.ringmq.cli.terminal.Output;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.server.value.Limits;
 import java.time.Duration;
@@ -17,13 +18,14 @@ import picocli.CommandLine.Option;
 
 /** The options that describe a topic, as a mixin. */
 final class TopicFlags {
-    private static final String TYPES = "priority, normal, fifo, delay, transaction, mixed, unspecified";
+    private static final String TYPES = "priority, normal, fifo, delay, transaction, mixed, lite, unspecified";
     private static final List<String> ACCESS = List.of("read-write", "read-only", "write-only", "none");
     private static final List<String> KNOWN_ATTRIBUTES = List.of(
             "deduplication",
             "message.type",
             TopicConfig.CLEANUP_POLICY,
             "delete.retention.ms",
+            LiteTopics.EXPIRATION,
             TopicRetention.ATTRIBUTE,
             TopicRetention.RESERVE_TIME,
             TopicRetention.RETENTION_MS,
@@ -54,6 +56,12 @@ final class TopicFlags {
     private @Nullable String retention;
 
     @Option(
+            names = "--lite-expiration",
+            paramLabel = "PERIOD",
+            description = "delete a lite topic after this long without a send, even if it is unread; 0 for never")
+    private @Nullable Duration liteExpiration;
+
+    @Option(
             names = {"-a", "--attribute"},
             paramLabel = "NAME=VALUE",
             description = "a topic attribute, such as deduplication=true; NAME= removes it")
@@ -65,7 +73,16 @@ final class TopicFlags {
                 && access == null
                 && type == null
                 && retention == null
+                && liteExpiration == null
                 && attributes.isEmpty();
+    }
+
+    boolean hasTypeLite() {
+        return type != null && type(type) == TopicType.LITE;
+    }
+
+    boolean hasLiteExpiration() {
+        return liteExpiration != null;
     }
 
     /** Warns about unknown attributes. Brokers store any attribute, so a typo would otherwise look like success. */
@@ -98,6 +115,9 @@ final class TopicFlags {
         }
         if (retention != null) {
             options = period(retention).map(options::withRetention).orElseGet(options::withDefaultRetention);
+        }
+        if (liteExpiration != null) {
+            options = options.withLiteExpiration(liteExpiration);
         }
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             options = attribute.getValue().isEmpty()

@@ -18,6 +18,8 @@ import io.ringmq.client.reader.Reader;
 import io.ringmq.client.reader.ReaderBuilder;
 import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.header.ZoneFields;
+import io.ringmq.remoting.message.LiteTopics;
+import io.ringmq.remoting.message.PropertyNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,6 +109,9 @@ public final class ConsumeCommand implements Callable<Integer> {
             description = "only messages whose properties meet an SQL92 condition")
     private @Nullable String sql;
 
+    @Option(names = "--lite-topic", paramLabel = "NAME", description = "only this lite topic; TOPIC is its parent")
+    private @Nullable String liteTopic;
+
     @Option(
             names = {"-q", "--queue"},
             paramLabel = "[RING:]ID",
@@ -156,7 +161,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         Consumer<ReceivedMessage> printer = printer();
         Filter filter = filter();
         ClusterAccess cluster = session.clusterWith(topics);
-        if (group != null && (sql != null || !tags.isEmpty())) {
+        if (group != null && (sql != null || liteTopic != null || !tags.isEmpty())) {
             session.output().note("Group " + group + " also moves past the messages that the filter does not select.");
         }
         try (Reader reader = open(cluster, start, filter)) {
@@ -244,7 +249,24 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
     }
 
+    private Filter filterOf(String name) {
+        String reason = LiteTopics.reasonInvalid(name);
+        if (reason != null || !tags.isEmpty()) {
+            throw CliException.usage(
+                    reason != null ? reason : "with --lite-topic, select a tag with --sql, as in \"TAGS = 'paid'\"");
+        }
+        String condition = PropertyNames.LITE_TOPIC + " = '" + name + "'";
+        if (sql == null) {
+            return Filter.sql(condition);
+        }
+        warnOfUnquotedText(sql);
+        return Filter.sql(condition + " AND (" + sql + ")");
+    }
+
     private Filter filter() {
+        if (liteTopic != null) {
+            return filterOf(liteTopic);
+        }
         if (sql == null) {
             return Filter.tags(String.join(" || ", tags));
         }

@@ -93,6 +93,7 @@ public final class ClusterRings implements Rings, AutoCloseable {
                         case NOT_FOUND ->
                             "there is no " + kind + " '" + e.getMessage() + "'"
                                     + (kind.equals("message") ? "" : "; see 'ringmq " + kind + " list'");
+                        case INVALID -> String.valueOf(e.getMessage());
                         case FORBIDDEN ->
                             e.getMessage()
                                     + (session.cluster().credentials() == null

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageJson {
     private static final String MEMBERS =
-            "body or bodyBase64, tag, keys or key, orderingKey, priority, properties and flag";
+            "body or bodyBase64, tag, keys or key, orderingKey, liteTopic, priority, properties and flag";
     private static final int MAX_NAME_CHARS = 40;
 
     /** Keeps a malformed file from filling the heap with member names. The length of a line is limited separately. */
@@ -61,6 +61,7 @@ public final class MessageJson {
     private @Nullable String tag;
     private @Nullable String key;
     private @Nullable String orderingKey;
+    private @Nullable String liteTopic;
     private @Nullable Integer priority;
     private int flag;
     private boolean hasId;
@@ -95,6 +96,9 @@ public final class MessageJson {
                 .with("systemProperties", system)
                 .with("flag", message.flag())
                 .with("priority", priority(message.properties()));
+        if (message.liteTopic() != null) {
+            fields = fields.with("liteTopic", message.liteTopic());
+        }
         fields = withKey(fields, message.property(PropertyNames.KEYS));
         String text = BodyText.text(message.body());
         return text == null ? fields.with("bodyBase64", message.copyBody()) : fields.with("body", text);
@@ -190,6 +194,9 @@ public final class MessageJson {
         }
         Message message =
                 new MessageAttributes(tag, keys, hasId ? null : orderingKey, priority, properties).applyTo(bare);
+        if (liteTopic != null) {
+            message = message.withLiteTopic(liteTopic);
+        }
         Map<String, String> all = new HashMap<>(message.properties());
         if (key != null && !key.isEmpty()) {
             all.put(PropertyNames.KEYS, key);
@@ -206,6 +213,7 @@ public final class MessageJson {
             case "body", "bodyBase64" -> readBody(name);
             case "tag" -> tag = scalar(name);
             case "orderingKey" -> orderingKey = scalar(name);
+            case "liteTopic" -> liteTopic = scalar(name);
             case "key" -> key = scalar(name);
             case "keys" -> readKeys();
             case "properties" -> readProperties();

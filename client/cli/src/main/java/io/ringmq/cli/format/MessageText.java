@@ -19,6 +19,7 @@ public final class MessageText {
         add(line, "queue", message.queue().brokerName() + ":" + message.queue().queueId());
         add(line, "offset", String.valueOf(message.queueOffset()));
         add(line, "id", message.messageId());
+        add(line, "lite topic", message.liteTopic());
         add(line, "tag", message.tag());
         add(line, "keys", String.join(",", message.keys()));
         add(line, "ordering key", message.property(PropertyNames.SHARDING_KEY));

@@ -12,6 +12,7 @@ import io.ringmq.cli.admin.UserCommand;
 import io.ringmq.cli.cluster.ClusterCommand;
 import io.ringmq.cli.consume.ConsumeCommand;
 import io.ringmq.cli.explain.DoctorCommand;
+import io.ringmq.cli.lite.LiteCommand;
 import io.ringmq.cli.migrate.MigrateCommand;
 import io.ringmq.cli.produce.ProduceCommand;
 import io.ringmq.cli.profile.ProfileCommand;
@@ -26,6 +27,7 @@ final class CommandRegistry {
             "consume",
             "topic",
             "table",
+            "lite",
             "group",
             "dead-letters",
             "message",
@@ -54,6 +56,7 @@ final class CommandRegistry {
             case "consume" -> new ConsumeCommand(session);
             case "topic" -> new TopicCommand(session);
             case "table" -> new TableCommand(session);
+            case "lite" -> new LiteCommand(session);
             case "group" -> new GroupCommand(session);
             case "dead-letters" -> new DeadLettersCommand(session);
             case "message" -> new MessageCommand(session);

@@ -45,9 +45,9 @@ final class InputQueueAssigner {
     /** Returns the selector for the next message of the input. */
     QueueSelector next(Message message) {
         long run = count++ / RUN_MESSAGES;
-        String orderingKey = message.orderingKey();
-        if (orderingKey != null) {
-            return new Keyed(QueueSelector.byKey(orderingKey));
+        QueueSelector ordering = message.orderingSelector();
+        if (ordering != null) {
+            return new Keyed(ordering);
         }
         String key = keyOf(message);
         if (key == null) {
@@ -61,6 +61,9 @@ final class InputQueueAssigner {
 
     /** Returns the key within which a message keeps its order, or null if it has none. */
     static @Nullable String keyOf(Message message) {
+        if (message.liteTopic() != null) {
+            return message.liteTopic();
+        }
         String keys = message.properties().get(PropertyNames.KEYS);
         return message.orderingKey() != null || keys == null
                 ? message.orderingKey()

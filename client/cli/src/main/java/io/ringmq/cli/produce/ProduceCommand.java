@@ -2,6 +2,7 @@ package io.ringmq.cli.produce;
 
 import io.ringmq.cli.format.MessageAttributes;
 import io.ringmq.cli.format.MessageJson;
+import io.ringmq.cli.lite.LiteCommand;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.ClusterAccess;
 import io.ringmq.cli.session.Session;
@@ -119,6 +120,9 @@ public final class ProduceCommand implements Callable<Integer> {
             paramLabel = "KEY",
             description = "messages with the same ordering key stay in order")
     private @Nullable String orderingKey;
+
+    @Option(names = "--lite-topic", paramLabel = "NAME", description = "the lite topic; TOPIC is its parent")
+    private @Nullable String liteTopic;
 
     @Option(
             names = "--priority",
@@ -263,7 +267,10 @@ public final class ProduceCommand implements Callable<Integer> {
     }
 
     private InputProducer producer() throws IOException {
-        ClusterAccess cluster = session.clusterWith(topic, true);
+        ClusterAccess cluster = session.clusterWith(topic, liteTopic == null);
+        if (liteTopic != null) {
+            LiteCommand.requireParent(session, topic);
+        }
         ProducerBuilder builder = Producer.builder();
         cluster.configure(builder::nameservers, builder::tls, builder::credentials);
         return new InputProducer(builder.timeout(cluster.timeout()).maxMessageBytes(MAX_BODY_BYTES), isImport());
@@ -364,6 +371,9 @@ public final class ProduceCommand implements Callable<Integer> {
 
     private Message withOptions(Message message) {
         Message changed = new MessageAttributes(tag, keys, orderingKey, priority, properties).applyTo(message);
+        if (liteTopic != null) {
+            changed = changed.withLiteTopic(liteTopic);
+        }
         return delay == null || delay.isZero() ? changed : changed.withDelay(delay);
     }
 }

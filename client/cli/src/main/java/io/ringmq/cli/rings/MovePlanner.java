@@ -15,6 +15,7 @@ import io.ringmq.cli.migrate.decision.TopicPlacement;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,11 @@ final class MovePlanner {
 
     static boolean isCompacted(TopicConfig config) {
         return TopicConfig.requestsCompaction(config.attributes());
+    }
+
+    /** Returns whether a topic's state ties it to its rings. */
+    static boolean cannotMove(TopicConfig config) {
+        return isCompacted(config) || TopicRules.isParent(config);
     }
 
     private static Set<String> names(TopicPlacement topic, String attribute) {
@@ -175,6 +181,9 @@ final class MovePlanner {
         }
         if (topic.rings().values().stream().anyMatch(MovePlanner::isCompacted)) {
             return "it is a table or a compacted topic, whose keys cannot move to other queues";
+        }
+        if (topic.rings().values().stream().anyMatch(TopicRules::isParent)) {
+            return "it is a parent of lite topics, whose subscriptions and offsets cannot move to another ring";
         }
         for (BrokerMetadata ring : inventory.old()) {
             TopicConfig config = topic.rings().get(ring.name());

@@ -228,7 +228,15 @@ public final class RetireStep {
                 .map(topic -> (TopicRules.isTable(topic) ? "table " : "compacted topic ") + topic.topicName()
                         + ": its keys would be left; copy them to another ring, then run 'ringmq topic delete "
                         + topic.topicName() + " --ring " + name + "'");
-        return Stream.concat(unknown, compacted).sorted().toList();
+        Stream<String> parents = ring.topics().values().stream()
+                .filter(topic -> ring.isUserTopic(topic.topicName()) && TopicRules.isParent(topic))
+                .map(topic -> "topic " + topic.topicName()
+                        + ": its lite topics and subscriptions would be left; move its applications to a parent in another ring, then run 'ringmq topic delete "
+                        + topic.topicName() + " --ring " + name + "'");
+        return Stream.of(unknown, compacted, parents)
+                .flatMap(each -> each)
+                .sorted()
+                .toList();
     }
 
     /** Returns the rings that are to have each topic of this ring. */
@@ -238,7 +246,7 @@ public final class RetireStep {
         Set<String> fallback = RingContents.choose(to, others);
         Map<String, Set<String>> targets = new TreeMap<>();
         ring.topics().forEach((topic, config) -> {
-            if (ring.isUserTopic(topic) && !MovePlanner.isCompacted(config)) {
+            if (ring.isUserTopic(topic) && !MovePlanner.cannotMove(config)) {
                 TopicPlacement placement = MovePlanner.placement(inventory, topic);
                 Set<String> origins = MovePlanner.origins(placement);
                 Set<String> staying =

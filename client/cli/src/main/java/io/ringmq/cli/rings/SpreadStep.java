@@ -24,7 +24,7 @@ public final class SpreadStep {
     /**
      * Creates a run.
      *
-     * @param topics the topics; empty for all that take sends and are not compacted
+     * @param topics the topics; empty for all that take sends and can move
      * @param rings the rings; empty for all that are not being retired
      */
     public SpreadStep(
@@ -73,7 +73,7 @@ public final class SpreadStep {
                         "topic " + topic.name() + " takes no sends in any ring; see 'ringmq topic change --access'");
             }
             if (named.isEmpty()
-                    ? takesSends && topic.old().values().stream().noneMatch(MovePlanner::isCompacted)
+                    ? takesSends && topic.old().values().stream().noneMatch(MovePlanner::cannotMove)
                     : named.contains(topic.name())) {
                 targets.put(topic.name(), chosen);
             }

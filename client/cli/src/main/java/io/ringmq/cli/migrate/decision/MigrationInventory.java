@@ -257,7 +257,7 @@ public final class MigrationInventory {
             return "a ring has no static topics; move its applications to an ordinary topic";
         }
         if (topic.hasOld(TopicPlacement.MESSAGE_TYPE, "LITE")) {
-            return "a ring has no lite topics; move its applications to ordinary topics";
+            return "the offsets and subscriptions of its lite topics do not move; create a parent with another name by 'ringmq topic create --lite', switch its producers, and switch its consumers when they have caught up";
         }
         if (topic.rings().isEmpty() && topic.hasOld("cleanup.policy", "COMPACTION")) {
             return "it is compacted, and its values do not move; if its producers can publish them again, create it on the ring yourself";

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.lite;
+
+import org.jspecify.annotations.NullMarked;

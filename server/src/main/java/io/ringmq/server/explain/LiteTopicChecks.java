@@ -1,0 +1,104 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.remoting.message.LiteTopics;
+import io.ringmq.server.explain.GroupFacts.Batch;
+import io.ringmq.server.explain.GroupFacts.LiteFacts;
+import io.ringmq.server.explain.GroupFacts.LiteTopicFacts;
+import io.ringmq.server.explain.GroupFacts.Progress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the lite topics of a group that stand still, and why. */
+final class LiteTopicChecks {
+    private static final int FAILED_DELIVERIES = 2;
+
+    private final GroupEvidence evidence;
+
+    private LiteTopicChecks(GroupEvidence evidence) {
+        this.evidence = evidence;
+    }
+
+    static List<Draft> of(GroupEvidence evidence) {
+        List<Draft> found = new ArrayList<>();
+        List<LiteFacts> all = evidence.progress().values().stream()
+                .map(Progress::lite)
+                .filter(Objects::nonNull)
+                .toList();
+        if (!all.isEmpty() && all.stream().noneMatch(LiteFacts::isParent)) {
+            found.add(Cause.LITE_NO_PARENT.with("topic", all.get(0).parent()));
+        }
+        LiteTopicChecks checks = new LiteTopicChecks(evidence);
+        evidence.progress().forEach((ring, progress) -> {
+            LiteFacts lite = progress.lite();
+            if (lite != null && progress.enabled() && evidence.hasConsumers()) {
+                checks.standstills(ring, progress, lite, found);
+            }
+        });
+        return found;
+    }
+
+    /** Returns whether a lite topic has an old backlog that a connected consumer wants. */
+    static boolean isBehind(GroupEvidence evidence, LiteFacts lite) {
+        LiteTopicChecks checks = new LiteTopicChecks(evidence);
+        return lite.oldest().stream()
+                .anyMatch(topic -> topic.lagMs() >= GroupFacts.BEHIND_MS && checks.isWanted(topic));
+    }
+
+    private void standstills(String ring, Progress progress, LiteFacts lite, List<Draft> found) {
+        Set<Cause> reported = EnumSet.noneOf(Cause.class);
+        for (LiteTopicFacts topic : lite.oldest()) {
+            Draft draft = standstill(progress, topic);
+            if (draft != null && reported.add(draft.cause())) {
+                Batch batch = topic.batch();
+                String client = batch != null && batch.holder() != null ? batch.holder() : null;
+                found.add(draft.with("topic", lite.parent(), "liteTopic", topic.name(), "messages", topic.lag())
+                        .with(
+                                "client",
+                                client != null
+                                        ? client
+                                        : topic.subscribers().size() == 1
+                                                ? topic.subscribers().get(0)
+                                                : "?")
+                        .with(
+                                "offset",
+                                topic.offset(),
+                                "nextOffset",
+                                topic.offset() + 1,
+                                "message",
+                                "@" + topic.offset())
+                        .about(new Draft.Blocked(
+                                ring, lite.parent(), LiteTopics.QUEUE_ID, topic.parentOffset(), client)));
+            }
+        }
+        if (lite.subscriptions() == 0
+                && !lite.wildcard()
+                && lite.isParent()
+                && evidence.joinedMs() >= GroupFacts.BEHIND_MS) {
+            found.add(Cause.LITE_NO_SUBSCRIPTIONS.with("topic", lite.parent()));
+        }
+    }
+
+    private @Nullable Draft standstill(Progress progress, LiteTopicFacts topic) {
+        Batch batch = topic.batch();
+        if (batch != null) {
+            return batch.deliveries() >= FAILED_DELIVERIES || batch.ageMs() >= GroupFacts.BEHIND_MS
+                    ? Cause.LITE_BLOCKED.with(
+                            "age", Duration.ofMillis(topic.lagMs()), "attempts", batch.deliveries() + 1)
+                    : null;
+        }
+        if (!isWanted(topic)) {
+            return topic.lagMs() >= GroupFacts.BEHIND_MS ? Cause.LITE_UNSUBSCRIBED.with() : null;
+        }
+        long unreadMs = Math.min(Math.min(topic.lagMs(), progress.acknowledgedMs()), evidence.joinedMs());
+        return unreadMs >= GroupEvidence.SETTLE_MS ? Cause.LITE_UNREAD.with() : null;
+    }
+
+    private boolean isWanted(LiteTopicFacts topic) {
+        return topic.subscribers().stream().anyMatch(client -> client.equals("*") || !evidence.isGone(client));
+    }
+}
