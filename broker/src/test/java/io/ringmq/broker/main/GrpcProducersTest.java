@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.AddressScheme;
 import apache.rocketmq.v2.Broker;
-import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Encoding;
 import apache.rocketmq.v2.Endpoints;
@@ -384,14 +383,6 @@ class GrpcProducersTest {
                     18,
                     consumerSettings.getBackoffPolicy().getCustomizedBackoff().getNextCount());
 
-            RawTelemetry lite = other.telemetry();
-            Settings liteSettings = RawTelemetry.consumer("g", "plain").toBuilder()
-                    .setClientType(ClientType.LITE_PUSH_CONSUMER)
-                    .build();
-            assertEquals(
-                    Code.NOT_IMPLEMENTED,
-                    lite.exchange(liteSettings).getStatus().getCode());
-            assertEquals(io.grpc.Status.Code.OK, lite.awaitEnd());
             assertEquals(
                     Code.UNRECOGNIZED_CLIENT_TYPE,
                     other.telemetry()

@@ -11,7 +11,11 @@ import io.ringmq.broker.access.UserTable;
 import io.ringmq.broker.archive.ArchiveReader;
 import io.ringmq.broker.compaction.RowView;
 import io.ringmq.broker.compaction.StoredRow;
+import io.ringmq.broker.lite.Cursor;
+import io.ringmq.broker.lite.LiteGroup;
+import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.ring.CompactedTopic;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
@@ -184,6 +188,38 @@ class StoredFormatTest {
                             .map(Pack::topicId)
                             .toList());
             assertEquals(6 * SEGMENT_BYTES, archive.holdOffset());
+        });
+    }
+
+    /**
+     * The same data at feature level 5, with two parents of lite topics that have the same history. The state on disk has that of
+     * {@code chats}, and only the log has that of {@code jobs}.
+     */
+    @Test
+    void readsTheDataOfFormat7() throws IOException {
+        read("data-format-7.zip", (state, stored) -> {
+            assertEquals(FeatureLevel.LEVEL_5, state.shared().featureLevel());
+            LiteView lite = state.lite().view();
+            for (String parent : List.of("chats", "jobs")) {
+                LiteGroup group = Objects.requireNonNull(lite.group(parent + "-readers"));
+                assertEquals(3, group.parent().names());
+                assertEquals(2, group.subscriptions());
+                assertEquals(2, lite.position(group.parent(), "read", 1));
+                Cursor read = Objects.requireNonNull(
+                        lite.topic(group.parent(), "read").cursor(group));
+                assertEquals(1, read.offset());
+                assertEquals(
+                        List.of("read"),
+                        lite.ready(Objects.requireNonNull(group.subscriberOf("first")), 9, any -> true));
+                Cursor suspended = Objects.requireNonNull(
+                        lite.topic(group.parent(), "suspended").cursor(group));
+                assertEquals(List.of("second"), group.clientIds(suspended));
+                GroupQueue queue = new GroupQueue(group.name(), parent, suspended.queueId());
+                assertEquals(
+                        1,
+                        Objects.requireNonNull(state.pops().inFlight(queue, 0)).deliveries());
+                assertNull(lite.topic(group.parent(), "unread").cursor(group));
+            }
         });
     }
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.GroupOptions;
 import io.ringmq.client.admin.ResetTarget;
+import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
@@ -18,14 +20,17 @@ import io.ringmq.cluster.process.EventLog;
 import io.ringmq.cluster.process.EventProcess;
 import io.ringmq.cluster.stock.StockClient;
 import io.ringmq.cluster.stock.StockVersion;
+import io.ringmq.remoting.message.ReceiptHandle;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +78,9 @@ class StoredFormatFixtureIT {
             }
             writeRecordsOfTables(cluster);
             writeRecordsOfHistories(cluster);
+            writeRecordsOfLiteTopics(cluster, "chats");
             restore(cluster);
+            writeRecordsOfLiteTopics(cluster, "jobs");
             writeRecordsOfTheArchive(cluster);
             // Do not flush, so that opening the data applies the records after the last snapshot.
             cluster.kill(0);
@@ -163,6 +170,30 @@ class StoredFormatFixtureIT {
         new AdminTool(cluster).untilDone("verify");
     }
 
+    /** Leaves one lite topic consumed and reset, one suspended in its second attempt, and one without a subscriber. */
+    private static void writeRecordsOfLiteTopics(LocalCluster cluster, String parent) {
+        String group = parent + "-readers";
+        try (Admin admin = Admin.builder()
+                        .nameservers(cluster.spec().namesrvAddress())
+                        .build();
+                RawLiteClient client = new RawLiteClient(cluster, group, parent);
+                Producer producer = producer(cluster)) {
+            admin.topics().createLite(parent, TopicOptions.none());
+            admin.groups().create(group, GroupOptions.none().withLiteParent(parent));
+            List.of("read", "suspended", "read", "unread")
+                    .forEach(name -> producer.send(Message.of(parent, name).withLiteTopic(name)));
+            admin.groups().reset(group, parent, ResetTarget.earliest());
+            client.sync("first", "add", List.of("read"));
+            client.receive("first", TIMEOUT).forEach(client::acknowledge);
+            client.reset("read", 1);
+            client.sync("second", "add", List.of("suspended"));
+            assertEquals(1, client.receive("second", Duration.ofMillis(1)).size());
+            List<ReceiptHandle> again = new ArrayList<>();
+            cluster.await().until("a second attempt", TIMEOUT, () -> again.addAll(client.receive("second", TIMEOUT)));
+            client.suspend(again.get(0), Duration.ofHours(1));
+        }
+    }
+
     private static Producer producer(LocalCluster cluster) {
         return Producer.builder()
                 .nameservers(cluster.spec().namesrvAddress())
@@ -206,6 +237,7 @@ class StoredFormatFixtureIT {
                         .resolve("ring-0/archive")
                         .toFile()
                         .listFiles()))
+                .filter(File::isDirectory)
                 .flatMap(incarnation -> Stream.of(Objects.requireNonNull(incarnation.list())))
                 .filter(name -> name.endsWith(".zst"))
                 .count();

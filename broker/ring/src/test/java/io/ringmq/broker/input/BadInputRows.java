@@ -76,6 +76,7 @@ final class BadInputRows {
         rows.addAll(replies());
         rows.addAll(ConsoleRows.all());
         rows.addAll(TableRows.all());
+        rows.addAll(LiteTopicRows.all());
         return rows;
     }
 

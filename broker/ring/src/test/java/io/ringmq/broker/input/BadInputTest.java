@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.access.SecuredRing;
+import io.ringmq.broker.lite.LiteRing;
+import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.table.TestTables;
 import io.ringmq.broker.twin.Reply;
@@ -42,6 +44,7 @@ class BadInputTest {
     void makeTopic() {
         ring.createTopic(BadInputRows.TOPIC, BadInputRows.QUEUES);
         TestTables.create(ring, TableRows.TABLE, 1);
+        var unused = new LiteRing(ring, Entry.LEADER);
         ring.send(BadInputRows.TOPIC, "body", "KEYS\1k\2UNIQ_KEY\1u\2").response(ResponseCode.SUCCESS);
     }
 
