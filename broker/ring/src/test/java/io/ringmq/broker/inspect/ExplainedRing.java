@@ -48,13 +48,17 @@ final class ExplainedRing implements AutoCloseable {
     }
 
     void heartbeat(FakeConnection from, String clientId, String group, String tag) {
+        heartbeat(from, clientId, group, "t", tag);
+    }
+
+    void heartbeat(FakeConnection from, String clientId, String group, String topic, String tag) {
         List<Integer> hashes = tag.equals("*") ? List.of() : List.of(tag.hashCode());
         ConsumerData consumer = new ConsumerData(
                 group,
                 ConsumeType.CONSUME_PASSIVELY,
                 MessageModel.CLUSTERING,
                 ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET,
-                List.of(new SubscriptionBody("t", tag, "TAG", List.of(), hashes, 1, false)),
+                List.of(new SubscriptionBody(topic, tag, "TAG", List.of(), hashes, 1, false)),
                 false);
         HeartbeatBody body = new HeartbeatBody(clientId, List.of(), List.of(consumer), 0, false);
         ring.handle(Command.request(RequestCode.HEART_BEAT, Map.of()).withBody(body.encode()), from)
