@@ -14,8 +14,8 @@ classes_of() {
     matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT ;;
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
-    security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT ;;
-    console) echo ConsoleIT ConsoleOverviewIT ConsolePagesIT ConsoleActionsIT ConsoleDialogsIT MonitoringIT ExplainIT ;;
+    security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT BasicAuthenticationIT ;;
+    console) echo ConsoleIT ConsoleOverviewIT ConsolePagesIT ConsoleActionsIT ConsoleDialogsIT AuthProxyIT OpenApiIT MonitoringIT ExplainIT ;;
     packages) echo PackageIT SbomIT ManualIT ReadmeIT CommandProcessIT ContainerIT ComposeIT ShadedSdkIT ApplicationIT EarlierApplicationsIT RingIT ;;
     aws) echo AwsClusterIT ;;
   esac

@@ -140,8 +140,9 @@ function PreferenceButtons({ language, theme, choose }: ReturnType<typeof usePre
 
 function SessionButton({ onLogIn, onSession }: { onLogIn: () => void; onSession: (session: Session) => void }) {
   const { run, error } = useAction();
-  const { loggedIn } = useSession();
+  const { loggedIn, authenticatedBy } = useSession();
   const logOut = () => run(async () => onSession((await send<Session>("DELETE", "session")).data));
+  if (authenticatedBy === "proxy") return null;
   return (
     <>
       <button type="button" onClick={loggedIn ? logOut : onLogIn}>
@@ -156,7 +157,7 @@ function SessionButton({ onLogIn, onSession }: { onLogIn: () => void; onSession:
 function Shell({ notices, children }: { notices: Children; children: Children }) {
   const route = useRoute();
   const { path } = route;
-  const { cluster, node, user, mayChange, mayOperate } = useSession();
+  const { cluster, node, user, proxyUser, mayChange, mayOperate } = useSession();
   const [paused, setPaused] = useState(false);
   const [menuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
@@ -202,6 +203,7 @@ function Shell({ notices, children }: { notices: Children; children: Children })
             <p>
               <strong>{user}</strong> {!mayChange && !mayOperate && <Badge tone="neutral">{t("Read-only")}</Badge>}
             </p>
+            {proxyUser && <small>{t("Signed in as {name}", { name: proxyUser })}</small>}
             <small>{t("Cluster {cluster}", { cluster })}</small>
             <small>{t("Served by node {node}", { node })}</small>
           </div>

@@ -12,6 +12,9 @@ export const EXPLANATION_TIMEOUT_MS = 60_000;
 /** The server sends this status before the API sees the request, so the response has no message. */
 const TOO_LARGE = 413;
 
+/** With no reason, this status stands for any way in which a proxy asks for a new sign-in. */
+const UNAUTHORIZED = 401;
+
 /** Sent to the window when the node no longer knows the session. */
 export const SESSION_ENDED = "ringmq-session-ended";
 
@@ -29,12 +32,14 @@ export class ApiError extends Error {
 export const hasStatus = (error: unknown, ...statuses: number[]) =>
   error instanceof ApiError && statuses.includes(error.status ?? 0);
 
-export const endsSession = (error: unknown) => error instanceof ApiError && error.reason?.code === "login-required";
+export const endsSession = (error: unknown) =>
+  error instanceof ApiError && ["login-required", "unknown-proxy-user"].includes(error.reason?.code ?? "");
 
 export function explain(error: unknown): string {
   if (!(error instanceof ApiError)) return String(error);
   if (error.reason) return say(error.reason);
   if (error.status === TOO_LARGE) return t("The console accepts requests of up to 128 KiB. Nothing was changed.");
+  if (error.status === UNAUTHORIZED) return t("Your sign-in at the proxy has ended. Reload the page.");
   return error.method === "GET"
     ? t("The node that serves this console is not responding. You can open the console on any other node.")
     : t("There was no response, so the outcome is unknown. Check the current state before you retry.");
@@ -55,10 +60,20 @@ async function exchange<T>(
   const deadline = setTimeout(abort, timeoutMs);
   init.signal?.addEventListener("abort", abort);
   try {
-    const response = await fetch(target, { ...init, cache: "no-store", signal: end.signal });
+    // Without this header the node would make the browser ask for a password, instead of the login page.
+    const headers = { ...init.headers, "X-Requested-With": "RingMQ" };
+    const response = await fetch(target, {
+      ...init,
+      headers,
+      cache: "no-store",
+      redirect: "manual",
+      signal: end.signal,
+    });
     if (response.ok) return await read(response);
     if (response.status === TOO_LARGE) throw new ApiError(method, TOO_LARGE, null);
-    const { error }: Failure = await response.json();
+    const { error }: Partial<Failure> = await response.json().catch(() => ({}));
+    const needsSignIn = response.type === "opaqueredirect" || [UNAUTHORIZED, 403].includes(response.status);
+    if (!error) throw new ApiError(method, needsSignIn ? UNAUTHORIZED : null, null);
     const refusal = new ApiError(method, response.status, error);
     if (endsSession(refusal)) dispatchEvent(new Event(SESSION_ENDED));
     throw refusal;

@@ -13,6 +13,8 @@ export type Session = {
   login: "user" | "adminKey";
   loggedIn: boolean;
   user: string | null;
+  authenticatedBy: "cookie" | "proxy" | "basic" | null;
+  proxyUser: string | null;
   mayRead: boolean;
   mayChange: boolean;
   mayOperate: boolean;

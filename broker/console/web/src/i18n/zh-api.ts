@@ -4,6 +4,8 @@ export const zhByCode: Record<string, string> = {
   "login-required": "请先登录。",
   "login-failed": "登录被拒绝。",
   "too-many-logins": "登录失败次数过多，请一分钟后重试。",
+  "tls-required": "从其他机器使用 HTTP Basic 认证需要 TLS。请使用 https:// 或 SSH 隧道。",
+  "unknown-proxy-user": "{name} 已通过代理登录，但该名称及其所属的组都没有对应的已启用用户。",
   forbidden: "无权执行此操作：{detail}",
   "cross-origin": "不接受来自其他源的页面的请求。",
   "not-found": "{kind} {name} 不存在。",

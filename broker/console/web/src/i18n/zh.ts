@@ -42,6 +42,7 @@ export const zh = {
   "Read by no group: {n} in {topic}": "没有消费组读取：{topic} 中 {n} 条",
   "Refused requests": "被拒绝的请求",
   "Set a quota": "设置配额",
+  "Signed in as {name}": "登录身份：{name}",
   "The limits of {name} are lifted in all rings.": "{name} 在所有复制环中的限额都将解除。",
   "The quota was deleted.": "配额已删除。",
   "The quota was saved.": "配额已保存。",
@@ -550,6 +551,9 @@ export const zh = {
   "Write-only": "只写",
   Written: "写入时间",
   Yes: "是",
+  "You are signed in as {name}, but have no user here. Ask an administrator for one.":
+    "你已以 {name} 的身份登录，但在此集群中没有用户。请联系管理员创建。",
+  "Your sign-in at the proxy has ended. Reload the page.": "你在代理上的登录已失效。请刷新页面。",
   Zone: "可用区",
   "{from}–{to} of at least {total}": "第 {from}–{to} 条，至少 {total} 条",
   "{from}–{to} of {total}": "第 {from}–{to} 条，总数 {total}",

@@ -3,7 +3,7 @@ import { send } from "../api/client";
 import { useAction } from "../api/hooks";
 import type { Session } from "../api/types";
 import { Form, Input } from "../components/controls";
-import { Heading, Problem } from "../components/layout";
+import { Heading, Notice, Problem } from "../components/layout";
 import { t } from "../i18n/text";
 
 export const Brand = () => (
@@ -30,6 +30,13 @@ export function Login({ session, onSession, children }: Props) {
         <p class="muted">
           {t("Cluster {cluster}", { cluster: session.cluster })} · {t("Served by node {node}", { node: session.node })}
         </p>
+        {session.proxyUser !== null && (
+          <Notice tone="warn">
+            {t("You are signed in as {name}, but have no user here. Ask an administrator for one.", {
+              name: session.proxyUser,
+            })}
+          </Notice>
+        )}
         {session.login === "user" ? (
           <>
             <Input label="User" name="user" autocomplete="username" required autofocus />

@@ -1,12 +1,14 @@
 package io.ringmq.broker.main;
 
 import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.server.access.AccessSettings;
 import io.ringmq.server.profile.ConnectionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
@@ -157,7 +159,19 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
         return text + "\n\nIn another terminal:\n\n"
                 + "  " + command + " topic create orders" + option + "\n"
                 + "  echo hello | " + command + " produce orders" + option + "\n"
-                + "  " + command + " consume orders --from first --count 1" + option + "\n";
+                + "  " + command + " consume orders --from first --count 1" + option + "\n"
+                + curlExample(config);
+    }
+
+    private static String curlExample(BrokerConfig config) {
+        OptionalInt http = config.monitoring().httpPort();
+        Path key = config.adminKeyFile().orElse(null);
+        if (http.isEmpty() || key == null || config.security().access().mode() != AccessSettings.Mode.DISABLED) {
+            return "";
+        }
+        return "  curl -u \"admin:$(cat '" + key.toString().replace("'", "'\\''") + "')\""
+                + " --json '{\"topic\": \"orders\", \"body\": \"hello\"}'"
+                + " http://" + HOST + ":" + http.getAsInt() + "/api/v1/actions/send\n";
     }
 
     private boolean isFoundWithoutOption(Map<String, String> variables) {

@@ -9,6 +9,7 @@ import io.ringmq.console.api.ConsoleAuthenticator;
 import io.ringmq.console.api.ConsoleServer;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.access.AuthProxy;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -40,10 +41,13 @@ final class NodeConsole {
                 new ClusterView.Time(Clock.systemUTC(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         SecureRandom random = new SecureRandom();
         return new ConsoleServer(
-                new ClusterView(home, transport, time, random), new Users(access), node.dataDir(), random);
+                new ClusterView(home, transport, time, random),
+                new Users(access, config.security().authProxy()),
+                node.dataDir(),
+                random);
     }
 
-    private record Users(NodeAccess access) implements ConsoleAuthenticator {
+    private record Users(NodeAccess access, AuthProxy proxy) implements ConsoleAuthenticator {
         @Override
         public boolean isEnabled() {
             return access.enforced();
@@ -51,12 +55,26 @@ final class NodeConsole {
 
         @Override
         public ConsoleAuthenticator.@Nullable Principal login(String user, String secret, InetAddress from) {
-            NodeAccess.Login login = access.login(user, secret, from);
+            return loggedIn(access.login(user, secret, from));
+        }
+
+        @Override
+        public ConsoleAuthenticator.@Nullable Principal loginByProxy(
+                String person, @Nullable String groupUser, InetAddress from) {
+            return loggedIn(access.loginByProxy(person, groupUser, from));
+        }
+
+        private @Nullable LoggedIn loggedIn(NodeAccess.@Nullable Login login) {
             return login == null ? null : new LoggedIn(access, login);
         }
     }
 
     private record LoggedIn(NodeAccess access, NodeAccess.Login login) implements ConsoleAuthenticator.Principal {
+        @Override
+        public String user() {
+            return login.user();
+        }
+
         @Override
         public boolean isValid() {
             return access.isValid(login);
@@ -80,6 +98,11 @@ final class NodeConsole {
         @Override
         public void audit(String action, String subject, String outcome) {
             access.audit(login, action, subject, outcome);
+        }
+
+        @Override
+        public void auditRepeatable(String action, String subject, String outcome) {
+            access.auditRepeatable(login, action, subject, outcome);
         }
 
         @Override

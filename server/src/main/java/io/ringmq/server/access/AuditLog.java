@@ -205,7 +205,7 @@ public final class AuditLog {
         line.put("server", server);
         line.put("user", truncate(Objects.requireNonNullElse(caller.user(), "(admin key)")));
         line.put("from", caller.address());
-        line.put("via", Objects.requireNonNullElse(caller.node(), ""));
+        line.put("via", truncate(Objects.requireNonNullElse(caller.node(), "")));
         line.put("action", action);
         return line;
     }

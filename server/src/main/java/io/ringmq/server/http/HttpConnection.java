@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -97,8 +98,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Map<String, String> query = new HashMap<>();
         target.parameters().forEach((name, values) -> query.put(name, values.get(0)));
         Map<String, String> headers = new HashMap<>();
-        message.headers()
-                .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+        Set<String> repeated = new HashSet<>();
+        for (Map.Entry<String, String> header : message.headers()) {
+            String name = header.getKey().toLowerCase(Locale.ROOT);
+            if (headers.putIfAbsent(name, header.getValue()) != null) {
+                repeated.add(name);
+            }
+        }
         return new HttpRequest(
                 message.method().equals(HttpMethod.HEAD)
                         ? "GET"
@@ -106,6 +112,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 target.path(),
                 query,
                 headers,
+                repeated,
                 ByteBufUtil.getBytes(message.content()),
                 (InetSocketAddress) channel.remoteAddress(),
                 channel.pipeline().get(SslHandler.class) != null);

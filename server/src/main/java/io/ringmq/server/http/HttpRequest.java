@@ -3,6 +3,7 @@ package io.ringmq.server.http;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the path including its prefix, percent-decoded but not normalised
  * @param query the first value of each decoded parameter
  * @param headers the first value of each header, keyed by its lower-case name
+ * @param repeatedHeaders the lower-case names of the headers that have more than one line
  * @param tls whether the connection is encrypted
  */
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
@@ -20,9 +22,32 @@ public record HttpRequest(
         String path,
         Map<String, String> query,
         Map<String, String> headers,
+        Set<String> repeatedHeaders,
         byte[] body,
         InetSocketAddress remoteAddress,
         boolean tls) {
+    /** Creates a request without repeated headers. */
+    public HttpRequest(
+            String method,
+            String path,
+            Map<String, String> query,
+            Map<String, String> headers,
+            byte[] body,
+            InetSocketAddress remoteAddress,
+            boolean tls) {
+        this(method, path, query, headers, Set.of(), body, remoteAddress, tls);
+    }
+
+    /** Returns whether the client uses TLS, to this server or, by its own unverified word, to a proxy. */
+    public boolean isHttps() {
+        return tls || "https".equals(header("X-Forwarded-Proto"));
+    }
+
+    /** Returns whether the header with this name, ignoring case, has more than one line. */
+    public boolean repeats(String name) {
+        return repeatedHeaders.contains(name.toLowerCase(Locale.ROOT));
+    }
+
     /** Returns the header with this name, ignoring case, or null. */
     public @Nullable String header(String name) {
         return headers.get(name.toLowerCase(Locale.ROOT));

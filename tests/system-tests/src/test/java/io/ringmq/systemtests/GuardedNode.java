@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -35,15 +36,17 @@ final class GuardedNode implements AutoCloseable {
     private final Daemon node;
     private final ApiClient admin;
 
-    GuardedNode(String name) {
+    /** @param more further lines for its settings */
+    GuardedNode(String name, String... more) {
         dir = ClusterHarness.directory(name, await).toAbsolutePath();
         node = new Daemon(dir, "n0");
         try {
-            List<String> settings = List.of(
+            List<String> settings = new ArrayList<>(List.of(
                     "httpPort=" + (port + 2),
                     "accessControl=enforcing",
                     "adminKeyFile=" + secretFile("admin.key", "0123456789abcdef".repeat(4)),
-                    "superUserFile=" + secretFile("admin.yml", "accessKey: admin\nsecretKey: " + SECRET));
+                    "superUserFile=" + secretFile("admin.yml", "accessKey: admin\nsecretKey: " + SECRET)));
+            settings.addAll(List.of(more));
             OneNode.start(Distribution.fromSystemProperty(), node, port, port + 1, settings)
                     .awaitReady("ring-0 is led by", TIMEOUT, await);
         } catch (IOException e) {

@@ -46,9 +46,28 @@ class ReadmeIT {
 
     @Test
     void commandsAfterTheBuildDeliverAMessage() throws IOException, InterruptedException {
+        installLauncher();
+        assertPrintsHello(packaged("README.md"), work, Duration.ofMinutes(4));
+    }
+
+    @Test
+    @LongRun
+    void theCurlLineThatTheNodePrintsDeliversAMessage() throws IOException, InterruptedException {
+        installLauncher();
+        assertPrintsHello("""
+                ```sh
+                export PATH="$PWD/bin:$PATH"
+                ringmq dev >welcome &
+                until grep -qs '^  curl ' welcome; do kill -0 %1; sleep 0.2; done
+                ringmq topic create orders
+                grep '^  curl ' welcome | bash; echo
+                ringmq consume orders --from first --count 1
+                ```""", work, Duration.ofMinutes(4));
+    }
+
+    private void installLauncher() throws IOException {
         Path launcher = Files.createDirectory(work.resolve("bin")).resolve("ringmq");
         assertTrue(Files.writeString(launcher, LAUNCHER).toFile().setExecutable(true));
-        assertPrintsHello(packaged("README.md"), work, Duration.ofMinutes(4));
     }
 
     @Test

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,10 @@ final class CatalogEndpoints {
 
     record ResetResult(
             boolean done, @Nullable Long again, @Nullable Long skipped, List<OffsetReset> queues) {}
+
+    record TopicDetails(TopicRow topic, ResultPage<QueueSpan> queues) {}
+
+    record GroupDetails(GroupRow group, ResultPage<QueueLag> queues) {}
 
     private interface SliceRequest {
         Command of(int offset, int limit);
@@ -145,7 +150,7 @@ final class CatalogEndpoints {
                         false);
     }
 
-    static Map<String, Object> topic(RequestScopedClient client, Parameters params) {
+    static TopicDetails topic(RequestScopedClient client, Parameters params) {
         String name = params.text("name");
         return detail(
                 client,
@@ -153,10 +158,11 @@ final class CatalogEndpoints {
                 "topic",
                 TopicRow.class,
                 QueueSpan.class,
+                TopicDetails::new,
                 (offset, limit) -> RecordJson.request(RequestCode.INSPECT_TOPIC, new TopicQuery(name, offset, limit)));
     }
 
-    static Map<String, Object> group(RequestScopedClient client, Parameters params) {
+    static GroupDetails group(RequestScopedClient client, Parameters params) {
         String name = params.text("name");
         return detail(
                 client,
@@ -164,6 +170,7 @@ final class CatalogEndpoints {
                 "group",
                 GroupRow.class,
                 QueueLag.class,
+                GroupDetails::new,
                 (offset, limit) -> RecordJson.request(RequestCode.INSPECT_GROUP, new GroupQuery(name, offset, limit)));
     }
 
@@ -171,12 +178,13 @@ final class CatalogEndpoints {
      * Returns a topic or group with one page of its queues, which are ordered by ring. All rings report their queue
      * counts first, and then the rings on the page return their queues.
      */
-    private static <R extends ListRow<R>, Q> Map<String, Object> detail(
+    private static <R extends ListRow<R>, Q, D> D detail(
             RequestScopedClient client,
             Parameters params,
             String kind,
             Class<R> rowType,
             Class<Q> queueType,
+            BiFunction<R, ResultPage<Q>, D> result,
             SliceRequest request) {
         @SuppressWarnings("unchecked") // row and queues are decoded as these types
         Function<ByteBuffer, Detail<R, Q>> decode = body -> RecordJson.decode(body, Detail.class, rowType, queueType);
@@ -201,10 +209,8 @@ final class CatalogEndpoints {
                 .map(Detail::row)
                 .reduce((sum, more) -> sum.plus(more))
                 .orElseThrow();
-        return Map.of(
-                kind,
+        return result.apply(
                 client.isComplete() ? row : row.withoutStatistics(),
-                "queues",
                 ResultPage.of(queues, offset, total, client.isComplete()));
     }
 

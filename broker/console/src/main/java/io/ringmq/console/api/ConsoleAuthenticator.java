@@ -1,20 +1,40 @@
 package io.ringmq.console.api;
 
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.access.AuthProxy;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates console users against the cluster's access control. Thread-safe. */
 public interface ConsoleAuthenticator {
-    /** Returns whether access control is enabled. If it is not, no other method is called. */
+    /** Returns whether access control is enabled. If it is not, nobody is logged in here. */
     boolean isEnabled();
 
     /** Returns the authenticated user, or null if the login is refused. */
     @Nullable
     Principal login(String user, String secret, InetAddress from);
 
+    /** Returns the proxies that may name a user without its secret. */
+    default AuthProxy proxy() {
+        return AuthProxy.NONE;
+    }
+
+    /**
+     * Returns the user of a person that a trusted proxy has authenticated, or null if the login is refused.
+     *
+     * @param person the name from the proxy, which may be empty or any text
+     * @param groupUser the user that the person's groups map to, which applies if no user has the person's name
+     */
+    default @Nullable Principal loginByProxy(String person, @Nullable String groupUser, InetAddress from) {
+        return null;
+    }
+
     /** A user who has logged in. */
     interface Principal {
+        /** Returns the user's name, or null in a cluster without users. */
+        @Nullable
+        String user();
+
         /** Returns false once the user has been disabled or deleted, or its secret is no longer valid. */
         boolean isValid();
 
@@ -28,6 +48,9 @@ public interface ConsoleAuthenticator {
 
         /** Writes an action that no ring checks to the audit log. */
         void audit(String action, String subject, String outcome);
+
+        /** Like {@link #audit}, but rate-limited, for actions that a user can repeat indefinitely. */
+        void auditRepeatable(String action, String subject, String outcome);
 
         /** Writes a refused or failed action to the audit log. */
         default void auditFailure(String action, String subject, String reason) {

@@ -1,8 +1,11 @@
 package io.ringmq.console.api;
 
+import static io.ringmq.console.api.ApiRoutes.PREFIX;
 import static io.ringmq.console.cluster.Phrase.arg;
 
 import io.ringmq.admin.cluster.ClusterAdminException;
+import io.ringmq.console.api.ApiRoutes.Permission;
+import io.ringmq.console.api.ApiRoutes.Route;
 import io.ringmq.console.api.ConsoleAuthenticator.Principal;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.ClusterView;
@@ -15,10 +18,8 @@ import io.ringmq.server.http.HttpResponse;
 import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.server.text.Text;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,12 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console's HTTP handler. It checks the origin, session and permissions of each request, and serves the request on
+ * The console's HTTP handler. It checks the origin, credentials and permissions of each request, and serves the request on
  * a worker thread. Thread-safe.
  */
 public final class ConsoleServer implements HttpHandler, AutoCloseable {
-    private static final String PREFIX = "/api/v1/";
-    private static final String WATCH = "table/watch";
+    private static final String DESCRIPTION = "openapi.json";
     private static final int WORKERS = 8;
 
     /**
@@ -52,28 +52,15 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
 
     private final ClusterView cluster;
-    private final SessionStore sessions;
+    private final RequestAuthenticator authenticator;
     private final RollingRestartRunner restarts;
     private final ChartHistory history;
     private final ThrottledLog failures;
     private final StaticPages pages = new StaticPages("/io/ringmq/console/web/");
-    private final Map<String, Map<String, Route>> routes = new HashMap<>();
+    private final StaticPages description = new StaticPages("/io/ringmq/console/api/");
+    private final ApiRoutes routes;
     private final ThreadPoolExecutor workers;
     private final WatchDispatcher watchers = new WatchDispatcher(ConsoleServer::busy, daemonThreads("console-watch"));
-
-    private enum Permission {
-        READ,
-        CHANGE,
-        OPERATE
-    }
-
-    /** An API endpoint. It returns the data of the response, or an {@link HttpResponse} for a file download. */
-    private interface Endpoint {
-        @Nullable
-        Object invoke(RequestScopedClient client, Parameters params);
-    }
-
-    private record Route(Permission right, Endpoint endpoint, List<String> parameters) {}
 
     private record Envelope(@Nullable Object data, long at, List<Text> missing) {}
 
@@ -87,20 +74,13 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             ClusterView cluster, ConsoleAuthenticator accounts, Path directory, RandomGenerator secureRandom) {
         this.cluster = cluster;
         failures = new ThrottledLog(LOG, cluster::uptimeMs);
-        sessions = new SessionStore(cluster, accounts, secureRandom);
+        authenticator = new RequestAuthenticator(cluster, accounts, secureRandom);
         restarts = new RollingRestartRunner(cluster, directory.resolve("rolling-restart.json"));
         history = new ChartHistory(directory.resolve("console-history.json"));
         workers = new ThreadPoolExecutor(
                 WORKERS, WORKERS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), daemonThreads("console"));
         workers.allowCoreThreadTimeOut(true);
-        routeQueries();
-        routeActions();
-        routeTopicsAndGroups();
-        routeMessages();
-        routeExplanations();
-        routeTables();
-        routeQuotas();
-        routeUsers(new UserEndpoints(accounts));
+        routes = new ApiRoutes(cluster, accounts, history, restarts);
         restarts.resume();
     }
 
@@ -110,196 +90,6 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
-    }
-
-    private void routeQueries() {
-        get("overview", new OverviewEndpoint(cluster, history)::overview, "since");
-        get("rings", (client, params) -> new RingReport(client.topologyWithReplicas(RingReport.MAX_AGE_MS)).rings());
-        get("topics", CatalogEndpoints::topics, "search", "sort", "order", "offset", "limit", "format", "system");
-        get(
-                "groups",
-                CatalogEndpoints::groups,
-                "search",
-                "sort",
-                "order",
-                "offset",
-                "limit",
-                "format",
-                "topic",
-                "deadLetters");
-        get("topic", CatalogEndpoints::topic, "name", "offset", "limit");
-        get("group", CatalogEndpoints::group, "name", "offset", "limit");
-        get("group/clients", CatalogEndpoints::clients, "name", "offset", "limit");
-        get("group/threads", CatalogEndpoints::threads, "name", "client");
-        get("messages/by-id", MessageEndpoints::byId, "id", "topic", "limit");
-        get("messages/by-key", MessageEndpoints::byKey, "topic", "key", "from", "to", "limit");
-        get(
-                "messages/by-time",
-                MessageEndpoints::byTime,
-                "topic",
-                "from",
-                "to",
-                "order",
-                "tag",
-                "text",
-                "cursor",
-                "limit");
-        get(
-                "messages/by-position",
-                MessageEndpoints::byPosition,
-                "topic",
-                "ring",
-                "queue",
-                "offset",
-                "cursor",
-                "limit");
-        get("messages/tail", MessageEndpoints::tail, "topic", "cursor", "limit");
-        get("message", MessageEndpoints::locate, "topic", "ring", "position");
-        get("dead-letters", DeadLetterEndpoints::list, "group", "from", "to", "cursor", "limit", "open");
-        get("dead-letters/export", DeadLetterEndpoints::export, "group", "open", "from", "to", "cursor", "format");
-        get("timers", MessageEndpoints::timers, "offset", "limit");
-        get("transactions", MessageEndpoints::transactions, "offset", "limit");
-        get("settings", SettingsReport::of, "ring");
-    }
-
-    private void routeActions() {
-        RingActions rings = new RingActions(cluster, restarts);
-        route(
-                "POST",
-                "actions/reset-offsets",
-                Permission.CHANGE,
-                CatalogEndpoints::reset,
-                "group",
-                "topic",
-                "to",
-                "time",
-                "dryRun");
-        change("change-setting", SettingsReport::change, "key", "value", "rings");
-        route("POST", "actions/transfer-leader", Permission.OPERATE, rings::transfer, "ring", "to", "dryRun");
-        route("POST", "actions/maintenance", Permission.OPERATE, rings::maintenance, "node", "on", "dryRun");
-        route(
-                "POST",
-                "actions/rolling-restart",
-                Permission.OPERATE,
-                rings::restart,
-                "nodes",
-                "settleSeconds",
-                "dryRun");
-        route("DELETE", "actions/rolling-restart", Permission.OPERATE, (client, params) -> restarts.cancel());
-        get("actions/rolling-restart", (client, params) -> restarts.progress());
-    }
-
-    private void routeTopicsAndGroups() {
-        get("topic/config", TopicActions::config, "name");
-        get("ring/backlogs", SettingsReport::backlogs, "ring", "key", "value");
-        get("topic/backlogs", TopicActions::backlogs, "name", "readQueues", "retention");
-        change("create-topic", TopicActions::create, "name", "rings", "queues", "deduplication", "retention");
-        change(
-                "change-topic",
-                TopicActions::change,
-                "name",
-                "rings",
-                "readQueues",
-                "writeQueues",
-                "readable",
-                "writable",
-                "deduplication",
-                "retention");
-        change("delete-topic", TopicActions::delete, "name", "rings");
-        get("group/config", GroupActions::config, "name");
-        get("group/backlogs", GroupActions::backlogs, "name", "deadLetters");
-        change("create-group", GroupActions::create, "name", "rings", "maxRetries", "consume", "broadcast");
-        change("change-group", GroupActions::change, "name", "rings", "maxRetries", "consume", "broadcast");
-        change("delete-group", GroupActions::delete, "name", "rings", "deadLetters");
-    }
-
-    private void routeMessages() {
-        change(
-                "send",
-                new SendEndpoint(cluster)::send,
-                "topic",
-                "body",
-                "encoding",
-                "tag",
-                "keys",
-                "properties",
-                "delaySeconds",
-                "ring",
-                "queue");
-        get("message/groups", ConsumptionEndpoint::of, "topic", "ring", "position", "offset", "limit");
-        get("timers/find", PendingMessageEndpoints.TIMED::find, "topic", "search", "from", "limit");
-        get("timer", PendingMessageEndpoints.TIMED::open, "topic", "ring", "position", "dueAt");
-        get("transactions/find", PendingMessageEndpoints.TRANSACTIONAL::find, "topic", "search", "from", "limit");
-        get("transaction", PendingMessageEndpoints.TRANSACTIONAL::open, "topic", "ring", "position");
-        change("recall", PendingMessageEndpoints::recall, "topic", "ring", "id", "dueAt");
-        DeadLetterActions deadLetterActions = new DeadLetterActions(cluster::nowMs, cluster::uptimeMs);
-        change("resend", deadLetterActions::resend, "group", "messages");
-        change("dismiss", deadLetterActions::dismiss, "group", "messages");
-        change("resend-all", deadLetterActions::resendAll, "group", "until", "dryRun");
-        change("dismiss-all", deadLetterActions::dismissAll, "group", "until", "dryRun");
-    }
-
-    private void routeExplanations() {
-        get("group/explain", ExplainEndpoints::group, "name");
-        get("group/history", ExplainEndpoints::groupHistory, "name");
-        get("topic/history", ExplainEndpoints::topicHistory, "name");
-        get("topic/senders", ExplainEndpoints::senders, "name");
-        get("message/story", ExplainEndpoints::story, "topic", "ring", "position", "group");
-        get("message/pending-stories", ExplainEndpoints::pending, "topic", "search");
-        ExplainEndpoints checks = new ExplainEndpoints(cluster);
-        get("doctor", checks::doctor);
-        get("doctor/bundle", checks::bundle);
-    }
-
-    private void routeTables() {
-        get("tables", TableCatalog::list, "after", "limit");
-        get("table", TableCatalog::describe, "name");
-        change("create-table", TableCatalog::create, "name", "ring");
-        change("delete-table", TableCatalog::delete, "name");
-        get("table/key", TableKeys::get, "table", "key");
-        get("table/keys", TableKeys::range, "table", "prefix", "after", "limit", "preview");
-        get(WATCH, TableWatch::next, "table", "prefix", "cursor", "waitSeconds", "image", "preview");
-        change("put-key", TableKeys::put, "table", "key", "text", "base64", "ifVersion", "ttlMs");
-        change("delete-key", TableKeys::delete, "table", "key", "ifVersion");
-    }
-
-    private void routeQuotas() {
-        get("quotas", QuotaEndpoints::list, "search", "offset", "limit");
-        change(
-                "set-quota",
-                QuotaEndpoints::set,
-                "kind",
-                "name",
-                "rings",
-                "messagesIn",
-                "bytesIn",
-                "messagesOut",
-                "bytesOut");
-        change("delete-quota", QuotaEndpoints::delete, "kind", "name", "rings");
-    }
-
-    private void routeUsers(UserEndpoints users) {
-        get("users", users::list, "search", "offset", "limit");
-        get("user", users::details, "name");
-        change("create-user", users::create, "name", "rings", "secret", "superUser", "enabled");
-        change("change-user", users::change, "name", "rings", "secret", "keepSecret", "superUser", "enabled");
-        change("delete-user", users::delete, "name", "rings");
-        change("set-policy", users::setPolicy, "user", "rings", "resource", "type", "actions", "sources", "decision");
-        change("delete-policy", users::deletePolicy, "user", "rings", "resource", "type");
-    }
-
-    /** Registers an action whose permissions the rings check. */
-    private void change(String action, Endpoint endpoint, String... parameters) {
-        route("POST", "actions/" + action, Permission.CHANGE, endpoint, parameters);
-    }
-
-    private void get(String path, Endpoint endpoint, String... parameters) {
-        route("GET", path, Permission.READ, endpoint, parameters);
-    }
-
-    private void route(String method, String path, Permission right, Endpoint endpoint, String... parameters) {
-        routes.computeIfAbsent(PREFIX + path, any -> new TreeMap<>())
-                .put(method, new Route(right, endpoint, List.of(parameters)));
     }
 
     /** Starts taking a chart sample, with this node's permissions, if one is due. Call this about once a second. */
@@ -329,7 +119,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<HttpResponse> handle(HttpRequest request) {
-        if (request.path().equals(PREFIX + WATCH)) {
+        if (request.path().equals(PREFIX + ApiRoutes.WATCH)) {
             return watchers.serve(data -> respond(request, data)).thenApply(ConsoleServer::withSecurityHeaders);
         }
         long receivedMs = cluster.uptimeMs();
@@ -359,10 +149,16 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             if (!request.path().startsWith("/api/")) {
                 return pages.serve(request);
             }
+            if (request.path().equals(PREFIX + DESCRIPTION)) {
+                return description.serve(request, "/" + DESCRIPTION);
+            }
             requireSameOrigin(request);
-            return request.path().equals(PREFIX + "session") ? session(request) : api(request, onRead);
+            return request.path().equals(PREFIX + ApiRoutes.SESSION) ? session(request) : api(request, onRead);
         } catch (ApiException e) {
-            return failure(e.status(), e.text());
+            HttpResponse refusal = failure(e.status(), e.text());
+            return e.status() == 401 && acceptsBasic(request)
+                    ? refusal.withHeader("WWW-Authenticate", BasicCredentials.CHALLENGE)
+                    : refusal;
         } catch (ClusterAdminException e) {
             ApiException translated =
                     e.isTemporary() ? ApiException.unavailable(e.getMessage()) : ApiException.refused(e.getMessage());
@@ -371,6 +167,13 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             failures.error("the console failed to serve " + request.method() + " " + request.path(), e);
             return failure(500, Phrase.INTERNAL.with());
         }
+    }
+
+    /** Returns whether to ask for HTTP Basic. A client that waits to be asked thus never sends its secret in plain text. */
+    private static boolean acceptsBasic(HttpRequest request) {
+        return !RequestAuthenticator.isFromPages(request)
+                && BasicCredentials.isAllowed(request)
+                && !request.path().equals(PREFIX + ApiRoutes.SESSION);
     }
 
     /**
@@ -390,33 +193,30 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private HttpResponse session(HttpRequest request) {
         return switch (request.method()) {
-            case "GET" -> ok(sessions.describe(request), List.of());
+            case "GET" -> ok(authenticator.describe(request), List.of());
             case "POST" ->
-                withCookie(sessions.login(
-                        request, Parameters.of(request, List.of("user", "secret", "adminKey"), cluster.nowMs())));
-            case "DELETE" -> withCookie(sessions.logout(request));
+                withCookie(authenticator.login(
+                        request, Parameters.of(request, ApiRoutes.LOGIN.parameterNames(), cluster.nowMs())));
+            case "DELETE" -> withCookie(authenticator.logout(request));
             default -> badMethod("DELETE, GET, POST");
         };
     }
 
-    private HttpResponse withCookie(SessionStore.SessionChange changed) {
+    private HttpResponse withCookie(RequestAuthenticator.SessionChange changed) {
         return ok(changed.session(), List.of()).withHeader("Set-Cookie", changed.cookie());
     }
 
     private HttpResponse api(HttpRequest request, Consumer<@Nullable Object> onRead) {
-        Map<String, Route> methods = routes.get(request.path());
-        if (methods == null) {
+        Map<String, Route> methods = routes.at(request.path());
+        if (methods.isEmpty()) {
             throw ApiException.notFound("page", request.path());
         }
         Route route = methods.get(request.method());
         if (route == null) {
             return badMethod(String.join(", ", methods.keySet()));
         }
-        Principal account = sessions.account(request);
-        if (account == null) {
-            throw new ApiException(401, Phrase.LOGIN_REQUIRED.with());
-        }
-        Parameters params = Parameters.of(request, route.parameters(), cluster.nowMs());
+        Principal account = authenticator.account(request);
+        Parameters params = Parameters.of(request, route.operation().parameterNames(), cluster.nowMs());
         return route.right() == Permission.READ || params.flag("dryRun")
                 ? call(route, account, params, onRead)
                 : callWithAudit(request, route, account, params);
@@ -428,10 +228,12 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             return call(route, account, params, data -> {
                 if (!(data instanceof AuditedResult result)) {
                     account.audit(action, params.toString(), "accepted");
-                } else if (result.hadEffect()) {
-                    account.audit(action, params.toString(), result.outcome());
-                } else {
+                } else if (!result.hadEffect()) {
                     account.auditFailure(action, params.toString(), result.outcome());
+                } else if (route.right() == Permission.WRITE) {
+                    account.auditRepeatable(action, params.toString(), result.outcome());
+                } else {
+                    account.audit(action, params.toString(), result.outcome());
                 }
             });
         } catch (RuntimeException e) {
@@ -441,8 +243,11 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     }
 
     private HttpResponse call(Route route, Principal account, Parameters params, Consumer<@Nullable Object> done) {
-        if (route.right() == Permission.CHANGE && !account.mayChange()) {
-            throw ApiException.forbidden("this session may only look");
+        if ((route.right() == Permission.WRITE || route.right() == Permission.CHANGE) && !account.mayChange()) {
+            throw ApiException.forbidden(
+                    account.user() == null
+                            ? "without the admin key you may only look; log in, or send it with curl -u admin:KEY"
+                            : "this session may only look");
         }
         if (route.right() == Permission.OPERATE && !account.mayOperate()) {
             throw ApiException.forbidden("log in as a super user or, if there are no users, with the admin key");

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the front end's files from one flat directory on the class path. They contain no cluster data, so they need no
+ * Serves the front end's files, or the API's description, from one flat directory on the class path. They contain no cluster data, so they need no
  * login.
  */
 final class StaticPages {
@@ -26,6 +26,8 @@ final class StaticPages {
             "text/css; charset=utf-8",
             "txt",
             "text/plain; charset=utf-8",
+            "json",
+            "application/json",
             "svg",
             "image/svg+xml");
 
@@ -36,8 +38,13 @@ final class StaticPages {
     }
 
     HttpResponse serve(HttpRequest request) {
-        boolean start = request.path().equals("/");
-        Matcher name = NAME.matcher(start ? "/index.html" : request.path());
+        return serve(request, request.path());
+    }
+
+    /** Serves the file at this path of the directory, whatever the request's path is. */
+    HttpResponse serve(HttpRequest request, String path) {
+        boolean start = path.equals("/");
+        Matcher name = NAME.matcher(start ? "/index.html" : path);
         String type = name.matches() ? TYPES.get(name.group(2)) : null;
         byte[] content = type == null ? null : read(name.group(1));
         if (type == null || content == null) {

@@ -16,6 +16,8 @@ public enum Phrase {
     LOGIN_REQUIRED("Log in first."),
     LOGIN_FAILED("The login was refused."),
     TOO_MANY_LOGINS("Too many failed logins. Try again in a minute."),
+    TLS_REQUIRED("HTTP Basic needs TLS from another machine. Use https://, or an SSH tunnel."),
+    UNKNOWN_PROXY_USER("The proxy has signed in {name}, but neither that name nor its groups lead to an enabled user."),
     FORBIDDEN("You may not do this: {detail}"),
     CROSS_ORIGIN("Requests from pages of another origin are refused."),
     NOT_FOUND("There is no {kind} {name}."),

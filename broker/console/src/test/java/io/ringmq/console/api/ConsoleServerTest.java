@@ -1,12 +1,16 @@
 package io.ringmq.console.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ConnectionFailedException;
+import io.ringmq.server.access.AddressRange;
+import io.ringmq.server.access.AuthProxy;
+import io.ringmq.server.access.AuthProxy.GroupMapping;
 import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.http.HttpRequest;
 import io.ringmq.server.http.HttpResponse;
@@ -18,18 +22,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,57 +52,13 @@ class ConsoleServerTest {
     private final AtomicLong uptimeMs = new AtomicLong();
     private final Map<String, String> headers =
             new HashMap<>(Map.of("host", "localhost:5557", "content-type", "application/json"));
-    private final OneUser users = new OneUser();
+    private final TestUsers users = new TestUsers();
     private final ConsoleServer server;
+    private final Set<String> repeated = new HashSet<>();
+    private boolean tls = true;
     private InetAddress from = InetAddress.getLoopbackAddress();
     private volatile CompletableFuture<Command> response =
             CompletableFuture.failedFuture(new ConnectionFailedException("no network"));
-
-    private static final class OneUser implements ConsoleAuthenticator, ConsoleAuthenticator.Principal {
-        final List<String> audited = new CopyOnWriteArrayList<>();
-        volatile boolean enforced;
-        volatile boolean valid = true;
-
-        @Override
-        public boolean isEnabled() {
-            return enforced;
-        }
-
-        @Override
-        public ConsoleAuthenticator.@Nullable Principal login(String user, String secret, InetAddress from) {
-            return secret.equals("right") ? this : null;
-        }
-
-        @Override
-        public boolean isValid() {
-            return valid;
-        }
-
-        @Override
-        public boolean mayChange() {
-            return true;
-        }
-
-        @Override
-        public boolean mayOperate() {
-            return false;
-        }
-
-        @Override
-        public Command onBehalf(Command request) {
-            return request;
-        }
-
-        @Override
-        public void audit(String action, String subject, String outcome) {
-            audited.add("change " + action);
-        }
-
-        @Override
-        public void auditFailure(String action, String subject, String why) {
-            audited.add(action + " " + subject + " failed");
-        }
-    }
 
     ConsoleServerTest(@TempDir Path directory) {
         ClusterView.LocalNode home = new ClusterView.LocalNode(
@@ -125,9 +87,10 @@ class ConsoleServerTest {
                         target.startsWith("/") ? parts[0] : "/api/v1/" + parts[0],
                         query,
                         Map.copyOf(headers),
+                        repeated,
                         body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(from, 1),
-                        true))
+                        tls))
                 .join();
     }
 
@@ -263,10 +226,153 @@ class ConsoleServerTest {
         assertEquals("ada", json(get("session")).at("/data/user").asText());
         assertEquals(403, send("POST", "actions/maintenance", "{'node':'n0'}").status());
         assertTrue(
-                users.audited.get(0).startsWith("POST /api/v1/actions/maintenance {\"node\":\"n0\"} failed"),
+                users.audited.get(1).startsWith("POST /api/v1/actions/maintenance {\"node\":\"n0\"} failed"),
                 users.audited.toString());
         users.valid = false;
         assertEquals(401, get("rings").status());
+    }
+
+    private void basic(String credentials) {
+        headers.put(
+                "authorization",
+                "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private String code(String target) {
+        return json(get(target)).at("/error/code").asText();
+    }
+
+    private String user() {
+        return json(get("session")).at("/data/user").asText();
+    }
+
+    @Test
+    void basicWithTheAdminKeyMayChangeAndOpensNoSession() {
+        basic("anyone:" + KEY + "\n");
+        HttpResponse cancelled = send("DELETE", "actions/rolling-restart", "");
+        assertEquals(200, cancelled.status());
+        assertNull(cancelled.headers().get("Set-Cookie"));
+        basic("anyone:wrong");
+        assertEquals("login-failed", code("rings"));
+        users.enforced = true;
+        basic("anyone:" + KEY);
+        assertEquals("login-failed", code("rings"));
+    }
+
+    @Test
+    void basicAndLoginsShareTheLimitOnWrongGuesses() {
+        users.enforced = true;
+        basic("ada:wrong");
+        assertEquals(
+                LoginThrottle.MAX_FAILURES_PER_CLIENT,
+                IntStream.range(0, 40)
+                        .parallel()
+                        .filter(i -> get("rings").status() == 401)
+                        .count());
+        assertEquals(
+                429, send("POST", "session", "{'user':'ada','secret':'right'}").status());
+        basic("ada:right");
+        assertEquals("too-many-logins", code("rings"));
+        basic("bob:right");
+        assertEquals("bob", user());
+        uptimeMs.addAndGet(60_000);
+        basic("ada:right");
+        assertEquals("ada", user());
+    }
+
+    @Test
+    void basicNeedsTlsFromAnotherMachine() throws IOException {
+        users.enforced = true;
+        tls = false;
+        assertEquals(BasicCredentials.CHALLENGE, get("rings").headers().get("WWW-Authenticate"));
+        from = InetAddress.getByName("192.0.2.1");
+        assertNull(get("rings").headers().get("WWW-Authenticate"));
+        basic("ada:right");
+        assertEquals("tls-required", code("rings"));
+        headers.put("x-forwarded-proto", "https");
+        assertEquals(200, get("rings").status());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Basic", "Basic ada:right", "basic YWRh"})
+    void malformedCredentialsAreNamed(String header) {
+        headers.put("authorization", header);
+        assertEquals("Authorization", json(get("rings")).at("/error/args/name").asText());
+    }
+
+    @Test
+    void theBasicCredentialsOfAProxyInFrontDisturbNeitherPagesNorSessions() {
+        users.enforced = true;
+        basic("ada:the password of the proxy");
+        headers.put("x-requested-with", "RingMQ");
+        assertEquals("login-required", code("rings"));
+        assertNull(get("rings").headers().get("WWW-Authenticate"));
+        headers.remove("x-requested-with");
+        login("{'user':'ada','secret':'right'}");
+        assertEquals(200, get("rings").status());
+    }
+
+    private void trustProxy() throws IOException {
+        users.enforced = true;
+        users.proxy = new AuthProxy(
+                List.of(AddressRange.parse("192.0.2.0/30")),
+                "Remote-User",
+                "Remote-Groups",
+                List.of(GroupMapping.parse("平台 组=operator"), GroupMapping.parse("staff=viewer")));
+        from = InetAddress.getByName("192.0.2.1");
+    }
+
+    @Test
+    void theHeadersOfAProxyCountOnlyFromItsAddress() throws IOException {
+        users.enforced = true;
+        headers.putAll(Map.of("remote-user", "ada", "x-forwarded-user", "ada", "remote-groups", "staff"));
+        assertEquals("login-required", code("rings"));
+        trustProxy();
+        assertEquals("ada", user());
+        headers.put("x-forwarded-for", "192.0.2.1");
+        for (String other : List.of("192.0.2.4", "127.0.0.1", "::1")) {
+            from = InetAddress.getByName(other);
+            assertEquals("login-required", code("rings"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "'';staff;viewer", "bob;staffers;null"})
+    void theFirstMappingOfAPersonsGroupsApplies(String person, String groups, String user) throws IOException {
+        trustProxy();
+        headers.put("remote-user", person);
+        headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        assertEquals(user, user());
+    }
+
+    @Test
+    void aPersonWithoutAUserIsNamedAndCanStillLogIn() throws IOException {
+        trustProxy();
+        headers.put("remote-user", "bob");
+        assertEquals("unknown-proxy-user", code("rings"));
+        login("{'user':'admin','secret':'right'}");
+        assertEquals("admin", user());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Remote-User", "Remote-Groups"})
+    void aProxyThatAddsToTheClientsHeaderLetsNobodyIn(String header) throws IOException {
+        trustProxy();
+        headers.put("remote-user", "ada");
+        repeated.add(header.toLowerCase(Locale.ROOT));
+        assertEquals(header, json(get("rings")).at("/error/args/name").asText());
+    }
+
+    @Test
+    void anotherSiteCannotUseWhatAProxyOrABrowserAdds() throws IOException {
+        trustProxy();
+        headers.put("sec-fetch-site", "cross-site");
+        basic("ada:right");
+        assertEquals("cross-origin", code("rings"));
+        headers.put("remote-user", "ada");
+        assertEquals("cross-origin", code("rings"));
     }
 
     @ParameterizedTest

@@ -52,14 +52,24 @@ public final class NodeAccess {
     private record Series(long number, AtomicLong count) {}
 
     /**
-     * A person who has logged in with a user's secret.
+     * A person who has logged in, with a user's secret or through a trusted proxy.
      *
-     * @param address the IP address of the browser
+     * @param address the IP address of the browser, or of the proxy
      * @param proofs see {@link UserAuthenticator#userOf}
+     * @param person the name that a trusted proxy gave; null after a login with a secret
      */
-    public record Login(String user, String address, List<Credentials> proofs) {
+    public record Login(
+            String user,
+            String address,
+            List<Credentials> proofs,
+            @Nullable String person) {
         private Caller caller() {
-            return new Caller(user(), address, null);
+            return new Caller(user, address, null);
+        }
+
+        /** Returns the caller for the audit log. Several people may share a user, so its field "via" names the person. */
+        private Caller audited() {
+            return new Caller(user, address, via(person));
         }
     }
 
@@ -141,32 +151,54 @@ public final class NodeAccess {
     }
 
     /**
-     * Logs a person in and audits the attempt. Returns null for a wrong name or secret, or a disabled user. The caller
-     * must limit attempts.
+     * Logs a person in. Returns null, and audits that, for a wrong name or secret, or a disabled user. The caller must
+     * limit attempts.
      */
     public @Nullable Login login(String user, String secret, InetAddress from) {
+        return login(user, credentials -> credentials.hasSecret(secret), from, null);
+    }
+
+    /**
+     * Logs in a person that a trusted proxy has authenticated, as the user of that name. Returns null, and audits that,
+     * if there is no enabled user.
+     *
+     * @param groupUser the user for a person whose name no user has. A disabled user does not fall back to it
+     */
+    public @Nullable Login loginByProxy(String person, @Nullable String groupUser, InetAddress from) {
+        boolean hasUser = rings.get().stream().anyMatch(ring -> ring.accounts().user(person) != null);
+        return login(hasUser || groupUser == null ? person : groupUser, any -> true, from, person);
+    }
+
+    private @Nullable Login login(String user, Predicate<Credentials> test, InetAddress from, @Nullable String person) {
         if (control == null) {
             return null;
         }
         try {
-            Login login = new Login(user, from.getHostAddress(), verify(user, secret));
-            control.audit().repeatable(CONSOLE, login.caller(), "login", "", "ok");
-            return login;
+            return new Login(user, from.getHostAddress(), verify(user, test), person);
         } catch (DeniedException e) {
             control.audit()
-                    .denied(CONSOLE, new Caller(Caller.ANONYMOUS, from.getHostAddress(), null), "login", e, true);
+                    .denied(
+                            CONSOLE,
+                            new Caller(Caller.ANONYMOUS, from.getHostAddress(), via(person)),
+                            "login",
+                            e,
+                            true);
             return null;
         }
     }
 
-    /** Returns a proof from each ring in which the user is enabled and has this secret. There is at least one. */
-    private List<Credentials> verify(String name, String secret) throws DeniedException {
+    private static @Nullable String via(@Nullable String person) {
+        return person == null ? null : "proxy:" + person;
+    }
+
+    /** Returns a proof from each ring in which the user is enabled and passes the test. There is at least one. */
+    private List<Credentials> verify(String name, Predicate<Credentials> test) throws DeniedException {
         List<Credentials> found = new ArrayList<>();
         DeniedException denial =
                 new DeniedException(Reason.USER_DISABLED, "the user is enabled in no ring that is open");
         for (RingGate ring : rings.get()) {
             try {
-                Credentials proof = ring.accounts().verify(name, credentials -> credentials.hasSecret(secret));
+                Credentials proof = ring.accounts().verify(name, test);
                 if (ring.accounts().userOf(proof) != null) {
                     found.add(proof);
                 }
@@ -216,14 +248,21 @@ public final class NodeAccess {
     /** Audits a person's action that is not a request to a ring. */
     public void audit(Login login, String action, String subject, String outcome) {
         if (control != null) {
-            control.audit().event(CONSOLE, login.caller(), action, subject, outcome);
+            control.audit().event(CONSOLE, login.audited(), action, subject, outcome);
+        }
+    }
+
+    /** Like {@link #audit}, but rate-limited, for actions that a person can repeat indefinitely. */
+    public void auditRepeatable(Login login, String action, String subject, String outcome) {
+        if (control != null) {
+            control.audit().repeatable(CONSOLE, login.audited(), action, subject, outcome);
         }
     }
 
     /** Audits a person's failed action. */
     public void auditFailure(Login login, String action, String subject, String reason) {
         if (control != null) {
-            control.audit().failed(CONSOLE, login.caller(), action, subject, reason);
+            control.audit().failed(CONSOLE, login.audited(), action, subject, reason);
         }
     }
 }

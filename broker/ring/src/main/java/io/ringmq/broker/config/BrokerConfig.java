@@ -97,7 +97,9 @@ public record BrokerConfig(
         NodeSettings node = NodeSettings.of(values);
         StorageSettings storage = StorageSettings.of(values);
         MonitoringSettings monitoring = MonitoringSettings.of(values);
+        SecuritySettings security = SecuritySettings.of(values);
         List<String> problems = new ArrayList<>();
+        security.problem().ifPresent(problems::add);
         node.problem().ifPresent(problems::add);
         storage.retention().ratios().problem().ifPresent(problems::add);
         if (problems.isEmpty()) {
@@ -132,7 +134,7 @@ public record BrokerConfig(
                 RaftSettings.of(values),
                 monitoring,
                 ServiceSettings.of(values),
-                SecuritySettings.of(values),
+                security,
                 memory,
                 values.get(Keys.SUPERVISED),
                 values.get(NodeSettings.STOP_WAIT_SEC),

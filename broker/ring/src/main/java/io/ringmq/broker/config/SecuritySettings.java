@@ -3,6 +3,8 @@ package io.ringmq.broker.config;
 import io.ringmq.remoting.settings.SettingValues;
 import io.ringmq.server.access.AccessSettings;
 import io.ringmq.server.access.AddressRange;
+import io.ringmq.server.access.AuthProxy;
+import io.ringmq.server.access.AuthProxy.GroupMapping;
 import io.ringmq.server.settings.ServerKeys;
 import io.ringmq.server.settings.SettingKey;
 import io.ringmq.server.settings.Settings;
@@ -17,9 +19,14 @@ import java.util.Optional;
  *
  * @param superUserFile the file with the credentials of a ring's first user
  * @param proxyProtocolFrom the load balancers that may report their clients' addresses
+ * @param authProxy the proxies that may name the users of the console
  */
 public record SecuritySettings(
-        AccessSettings access, Optional<Path> superUserFile, Quotas quotas, List<AddressRange> proxyProtocolFrom) {
+        AccessSettings access,
+        Optional<Path> superUserFile,
+        Quotas quotas,
+        List<AddressRange> proxyProtocolFrom,
+        AuthProxy authProxy) {
     /** The quotas, which apply to each ring on each node separately. */
     public record Quotas(
             int connectionsPerAddress, int connectionsPerUser, int requestsPerSecond, long bytesPerSecond) {}
@@ -36,6 +43,31 @@ public record SecuritySettings(
                     + " optional and can claim any client address. A header from any other address closes the"
                     + " connection.",
             SecuritySettings::ranges);
+    private static final SettingKey<List<AddressRange>> AUTH_PROXY_FROM = new SettingKey<>(
+            "authProxyFrom",
+            "none",
+            PROXY_PROTOCOL_FROM.bounds(),
+            "The reverse proxies that authenticate people for the console and the HTTP API. Every program at these"
+                    + " addresses can act as any user. Requires accessControl.",
+            SecuritySettings::authProxies);
+    private static final SettingKey<String> AUTH_PROXY_USER_HEADER = SettingKey.plain(
+            "authProxyUserHeader",
+            AuthProxy.NONE.userHeader(),
+            "the name of a header",
+            "The header in which a proxy of authProxyFrom names the person, who acts as the user of that name.",
+            AuthProxy::headerName);
+    private static final SettingKey<String> AUTH_PROXY_GROUPS_HEADER = SettingKey.plain(
+            "authProxyGroupsHeader",
+            AuthProxy.NONE.groupsHeader(),
+            "the name of a header",
+            "The header in which a proxy of authProxyFrom lists the person's groups, separated by commas.",
+            AuthProxy::headerName);
+    private static final SettingKey<List<GroupMapping>> AUTH_PROXY_GROUPS = new SettingKey<>(
+            "authProxyGroups",
+            "none",
+            "GROUP=USER, separated by commas, or none",
+            "The users for people whose name no user has. The first entry with one of the person's groups applies.",
+            SecuritySettings::groupMappings);
     private static final SettingKey<Integer> CONNECTIONS_PER_ADDRESS = SettingKey.integer(
             "maxConnectionsPerAddress",
             5_000,
@@ -70,6 +102,10 @@ public record SecuritySettings(
             SUPER_USER_FILE,
             ServerKeys.SECOND_ADMIN_KEY_FILE,
             PROXY_PROTOCOL_FROM,
+            AUTH_PROXY_FROM,
+            AUTH_PROXY_USER_HEADER,
+            AUTH_PROXY_GROUPS_HEADER,
+            AUTH_PROXY_GROUPS,
             CONNECTIONS_PER_ADDRESS,
             CONNECTIONS_PER_USER,
             REQUESTS_PER_USER,
@@ -84,11 +120,41 @@ public record SecuritySettings(
                         values.get(CONNECTIONS_PER_USER),
                         values.get(REQUESTS_PER_USER),
                         values.get(BYTES_PER_USER)),
-                values.get(PROXY_PROTOCOL_FROM));
+                values.get(PROXY_PROTOCOL_FROM),
+                new AuthProxy(
+                        values.get(AUTH_PROXY_FROM),
+                        values.get(AUTH_PROXY_USER_HEADER),
+                        values.get(AUTH_PROXY_GROUPS_HEADER),
+                        values.get(AUTH_PROXY_GROUPS)));
+    }
+
+    /** Returns the conflict between these settings, if there is one. */
+    Optional<String> problem() {
+        return access.mode() == AccessSettings.Mode.DISABLED
+                        && !authProxy.from().isEmpty()
+                ? Optional.of("authProxyFrom lets a proxy name users, but there are none without accessControl;"
+                        + " see docs/how-to/single-sign-on.md")
+                : Optional.empty();
     }
 
     public boolean isBalancer(InetAddress address) {
         return proxyProtocolFrom.stream().anyMatch(range -> range.contains(address.getHostAddress()));
+    }
+
+    private static List<AddressRange> authProxies(String written) {
+        List<AddressRange> ranges = ranges(written);
+        if (ranges.stream().anyMatch(AddressRange::isEverything)) {
+            throw new IllegalArgumentException("would let everybody act as any user; name only the proxy's addresses");
+        }
+        return ranges;
+    }
+
+    /** The name of a group may contain spaces. */
+    private static List<GroupMapping> groupMappings(String written) {
+        String text = SettingValues.plain(written);
+        return text.isEmpty() || text.equalsIgnoreCase("none")
+                ? List.of()
+                : Arrays.stream(text.split("[,;]")).map(GroupMapping::parse).toList();
     }
 
     private static List<AddressRange> ranges(String written) {

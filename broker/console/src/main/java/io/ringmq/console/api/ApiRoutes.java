@@ -1,0 +1,428 @@
+package io.ringmq.console.api;
+
+import static io.ringmq.console.api.PendingMessageEndpoints.TIMED;
+import static io.ringmq.console.api.PendingMessageEndpoints.TRANSACTIONAL;
+import static io.ringmq.console.api.ResponseType.file;
+import static io.ringmq.console.api.ResponseType.jsonOrCsvFile;
+import static io.ringmq.console.api.ResponseType.list;
+import static io.ringmq.console.api.ResponseType.nullable;
+import static io.ringmq.console.api.ResponseType.of;
+import static io.ringmq.console.api.ResponseType.page;
+import static io.ringmq.console.api.ResponseType.pageOrCsv;
+
+import io.ringmq.admin.doctor.Checkup;
+import io.ringmq.console.api.RequestAuthenticator.Session;
+import io.ringmq.console.cluster.ClusterView;
+import io.ringmq.console.cluster.RequestScopedClient;
+import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
+import io.ringmq.server.explain.Explanation;
+import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.Senders;
+import io.ringmq.server.explain.Story;
+import io.ringmq.server.http.HttpResponse;
+import io.ringmq.server.inspect.ListRow.GroupRow;
+import io.ringmq.server.inspect.ListRow.TopicRow;
+import io.ringmq.server.inspect.QueryResults.Matches;
+import io.ringmq.server.inspect.QueryResults.Waiting;
+import io.ringmq.server.inspect.QueryResults.WaitingDetail;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of the HTTP API, with their parameters and the types of their responses. {@code OpenApiTest} generates the
+ * OpenAPI description from them. Immutable.
+ */
+final class ApiRoutes {
+    static final String PREFIX = "/api/v1/";
+    static final String WATCH = "table/watch";
+    static final String SESSION = "session";
+    static final ApiOperation LOGIN = new ApiOperation(
+            "POST",
+            SESSION,
+            "Log in with a user and its secret, or with the admin key",
+            "user? secret? adminKey?",
+            of(Session.class));
+
+    private static final String PAGE = " offset?:integer limit?:integer";
+    private static final String LIST = "search? order?:asc|desc format?:json|csv" + PAGE;
+    private static final String MESSAGE = "topic ring position:int64";
+    private static final ResponseType<ClusterChange> CHANGE = of(ClusterChange.class);
+    private static final ResponseType<BacklogSummary> BACKLOGS = of(BacklogSummary.class);
+    private static final ResponseType<BacklogSummary.Change> LOSS = of(BacklogSummary.Change.class);
+    private static final ResponseType<MessageEndpoints.Batch> BATCH = of(MessageEndpoints.Batch.class);
+    private static final ResponseType<RingActions.Outcome> OUTCOME = of(RingActions.Outcome.class);
+    private static final ResponseType<RollingRestartRunner.Progress> PROGRESS =
+            nullable(RollingRestartRunner.Progress.class);
+
+    private final ClusterView cluster;
+    private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
+
+    enum Permission {
+        READ,
+        /** A write of data, which a script may repeat without end. Its lines in the audit log are rate-limited. */
+        WRITE,
+        CHANGE,
+        OPERATE
+    }
+
+    /** An API endpoint. It returns the data of the response, or an {@link HttpResponse} for a file download. */
+    interface Endpoint<T> {
+        @Nullable
+        T invoke(RequestScopedClient client, Parameters params);
+    }
+
+    record Route(ApiOperation operation, Permission right, Endpoint<?> endpoint) {}
+
+    ApiRoutes(ClusterView cluster, ConsoleAuthenticator accounts, ChartHistory history, RollingRestartRunner restarts) {
+        this.cluster = cluster;
+        routeCluster(history, restarts);
+        routeTopics();
+        routeGroups();
+        routeMessages();
+        routeDeadLetters();
+        routePendingMessages();
+        routeExplanations();
+        routeTables();
+        routeQuotas();
+        routeUsers(new UserEndpoints(accounts));
+    }
+
+    /** Returns the routes of a request's path by method, which are none for an unknown path. */
+    Map<String, Route> at(String path) {
+        return byPath.getOrDefault(path, Map.of());
+    }
+
+    /** Returns all operations, including those of the session, which need no login and have no route. */
+    List<ApiOperation> operations() {
+        return Stream.concat(
+                        Stream.of(
+                                new ApiOperation("GET", SESSION, "Get what the caller may do", "", LOGIN.response()),
+                                LOGIN,
+                                new ApiOperation("DELETE", SESSION, "Log out", "", LOGIN.response())),
+                        byPath.values().stream()
+                                .flatMap(methods -> methods.values().stream())
+                                .map(Route::operation))
+                .toList();
+    }
+
+    private void routeCluster(ChartHistory history, RollingRestartRunner restarts) {
+        RingActions rings = new RingActions(cluster, restarts);
+        get(
+                "overview",
+                "Get health and totals",
+                "since?:time",
+                of(OverviewEndpoint.Overview.class),
+                new OverviewEndpoint(cluster, history)::overview);
+        get(
+                "rings",
+                "List nodes, zones and rings",
+                "",
+                of(RingReport.Rings.class),
+                (client, params) -> new RingReport(client.topologyWithReplicas(RingReport.MAX_AGE_MS)).rings());
+        get("settings", "Compare the nodes' settings", "ring?", of(SettingsReport.class), SettingsReport::of);
+        change(
+                "change-setting",
+                "Change a setting of running rings",
+                "key value? rings?:strings",
+                of(SettingsReport.Change.class),
+                SettingsReport::change);
+        get("ring/backlogs", "List the backlogs of rings", "ring? key? value?", BACKLOGS, SettingsReport::backlogs);
+        operate("transfer-leader", "Transfer leadership", "ring to dryRun?:boolean", OUTCOME, rings::transfer);
+        operate(
+                "maintenance",
+                "Begin or end maintenance",
+                "node on:boolean dryRun?:boolean",
+                OUTCOME,
+                rings::maintenance);
+        operate(
+                "rolling-restart",
+                "Start a rolling restart",
+                "nodes?:strings settleSeconds?:duration dryRun?:boolean",
+                OUTCOME,
+                rings::restart);
+        get(
+                "actions/rolling-restart",
+                "Follow a rolling restart",
+                "",
+                PROGRESS,
+                (client, params) -> restarts.progress());
+        add(
+                new ApiOperation("DELETE", "actions/rolling-restart", "Cancel a rolling restart", "", PROGRESS),
+                Permission.OPERATE,
+                (client, params) -> restarts.cancel());
+    }
+
+    private void routeTopics() {
+        get(
+                "topics",
+                "List topics",
+                LIST + " sort?:name|lag|rate|messages system?:boolean",
+                pageOrCsv(TopicRow.class),
+                CatalogEndpoints::topics);
+        get(
+                "topic",
+                "Get a topic and its queues",
+                "name" + PAGE,
+                of(CatalogEndpoints.TopicDetails.class),
+                CatalogEndpoints::topic);
+        get("topic/config", "Get a topic's settings", "name", list(TopicActions.Config.class), TopicActions::config);
+        get(
+                "topic/backlogs",
+                "List what a change or deletion of a topic would drop",
+                "name readQueues?:integer retention?",
+                BACKLOGS,
+                TopicActions::backlogs);
+        change(
+                "create-topic",
+                "Create a topic",
+                "name rings?:strings queues?:integer deduplication?:boolean retention?",
+                CHANGE,
+                TopicActions::create);
+        change(
+                "change-topic",
+                "Change a topic",
+                "name rings?:strings readQueues?:integer writeQueues?:integer readable?:boolean"
+                        + " writable?:boolean deduplication?:boolean retention?",
+                LOSS,
+                TopicActions::change);
+        change("delete-topic", "Delete a topic", "name rings?:strings", LOSS, TopicActions::delete);
+    }
+
+    private void routeGroups() {
+        String settings = "name rings?:strings maxRetries?:integer consume?:boolean broadcast?:boolean";
+        get(
+                "groups",
+                "List groups",
+                LIST + " sort?:name|lag|rate|deadLetters topic? deadLetters?:boolean",
+                pageOrCsv(GroupRow.class),
+                CatalogEndpoints::groups);
+        get(
+                "group",
+                "Get a group and its queues",
+                "name" + PAGE,
+                of(CatalogEndpoints.GroupDetails.class),
+                CatalogEndpoints::group);
+        get(
+                "group/clients",
+                "List a group's clients",
+                "name" + PAGE,
+                of(CatalogEndpoints.GroupClients.class),
+                CatalogEndpoints::clients);
+        get(
+                "group/threads",
+                "Get a client's threads",
+                "name client",
+                of(RunningInfoBody.class),
+                CatalogEndpoints::threads);
+        get("group/config", "Get a group's settings", "name", list(GroupActions.Config.class), GroupActions::config);
+        get(
+                "group/backlogs",
+                "List what the deletion of a group would drop",
+                "name deadLetters?:boolean",
+                BACKLOGS,
+                GroupActions::backlogs);
+        change("create-group", "Create a group", settings, CHANGE, GroupActions::create);
+        change("change-group", "Change a group", settings, CHANGE, GroupActions::change);
+        change(
+                "delete-group",
+                "Delete a group",
+                "name rings?:strings deadLetters?:boolean",
+                LOSS,
+                GroupActions::delete);
+        change(
+                "reset-offsets",
+                "Reset a group's offsets",
+                "group topic to:earliest|latest|time time?:time dryRun?:boolean",
+                of(CatalogEndpoints.ResetResult.class),
+                CatalogEndpoints::reset);
+    }
+
+    private void routeMessages() {
+        write(
+                "send",
+                "Send a message",
+                "topic body:content encoding?:text|base64 tag? keys?:strings properties?:map"
+                        + " delaySeconds?:duration ring? queue?:integer",
+                of(SendEndpoint.Sent.class),
+                new SendEndpoint(cluster)::send);
+        get("messages/by-id", "Find a message by id", "id topic? limit?:integer", BATCH, MessageEndpoints::byId);
+        get(
+                "messages/by-key",
+                "Find messages by key",
+                "topic key from?:time to?:time limit?:integer",
+                BATCH,
+                MessageEndpoints::byKey);
+        get(
+                "messages/by-time",
+                "Find messages by time",
+                "topic from?:time to?:time order?:asc|desc tag? text? cursor? limit?:integer",
+                BATCH,
+                MessageEndpoints::byTime);
+        get(
+                "messages/by-position",
+                "Read a queue from an offset or a cursor",
+                "topic ring queue:integer offset?:int64 cursor?:int64 limit?:integer",
+                BATCH,
+                MessageEndpoints::byPosition);
+        get("messages/tail", "Get the newest messages", "topic cursor? limit?:integer", BATCH, MessageEndpoints::tail);
+        get(
+                "message",
+                "Get a message and its replicas",
+                MESSAGE,
+                of(MessageEndpoints.MessageDetails.class),
+                MessageEndpoints::locate);
+        get(
+                "message/groups",
+                "Get a message's state in each group",
+                MESSAGE + PAGE,
+                page(ConsumptionEndpoint.GroupConsumption.class),
+                ConsumptionEndpoint::of);
+    }
+
+    private void routeDeadLetters() {
+        DeadLetterActions actions = new DeadLetterActions(cluster::nowMs, cluster::uptimeMs);
+        String search = "group from?:time to?:time cursor? open?:boolean";
+        String all = "group until?:time dryRun?:boolean";
+        var results = of(DeadLetterActions.Results.class);
+        var progress = of(DeadLetterActions.BulkProgress.class);
+        get("dead-letters", "List dead letters", search + " limit?:integer", BATCH, DeadLetterEndpoints::list);
+        get(
+                "dead-letters/export",
+                "Export dead letters",
+                search + " format?:csv|json",
+                jsonOrCsvFile(MessageEndpoints.Batch.class),
+                DeadLetterEndpoints::export);
+        change("resend", "Resend dead letters", "group messages:messages", results, actions::resend);
+        change("dismiss", "Dismiss dead letters", "group messages:messages", results, actions::dismiss);
+        change("resend-all", "Resend all open dead letters", all, progress, actions::resendAll);
+        change("dismiss-all", "Dismiss all open dead letters", all, progress, actions::dismissAll);
+    }
+
+    private void routePendingMessages() {
+        String search = "topic search? from?:time limit?:integer";
+        get("timers", "List timed messages", PAGE, page(Waiting.class), MessageEndpoints::timers);
+        get("timers/find", "Find timed messages", search, of(Matches.class), TIMED::find);
+        get("timer", "Get a timed message", MESSAGE + " dueAt:int64", of(WaitingDetail.class), TIMED::open);
+        change(
+                "recall",
+                "Recall a timed message",
+                "topic ring id dueAt:int64",
+                CHANGE,
+                PendingMessageEndpoints::recall);
+        get("transactions", "List open transactions", PAGE, page(Waiting.class), MessageEndpoints::transactions);
+        get("transactions/find", "Find open transactions", search, of(Matches.class), TRANSACTIONAL::find);
+        get("transaction", "Get an open transaction", MESSAGE, of(WaitingDetail.class), TRANSACTIONAL::open);
+    }
+
+    private void routeExplanations() {
+        ExplainEndpoints checks = new ExplainEndpoints(cluster);
+        get("group/explain", "Explain a group", "name", of(Explanation.class), ExplainEndpoints::group);
+        get("group/history", "Get a group's last hour", "name", of(History.class), ExplainEndpoints::groupHistory);
+        get("topic/history", "Get a topic's last hour", "name", of(History.class), ExplainEndpoints::topicHistory);
+        get("topic/senders", "List a topic's senders", "name", of(Senders.class), ExplainEndpoints::senders);
+        get("message/story", "Get a message's story", MESSAGE + " group?", of(Story.class), ExplainEndpoints::story);
+        get(
+                "message/pending-stories",
+                "Get the stories of timed messages and open transactions",
+                "topic search",
+                list(Story.class),
+                ExplainEndpoints::pending);
+        get("doctor", "Check the cluster", "", of(Checkup.class), checks::doctor);
+        get("doctor/bundle", "Download a support bundle", "", file("application/zip"), checks::bundle);
+    }
+
+    private void routeTables() {
+        get("tables", "List tables", "after? limit?:integer", of(TableCatalog.TablePage.class), TableCatalog::list);
+        get("table", "Get a table", "name", of(TableCatalog.Summary.class), TableCatalog::describe);
+        change("create-table", "Create a table", "name ring?", CHANGE, TableCatalog::create);
+        change("delete-table", "Delete a table", "name", LOSS, TableCatalog::delete);
+        get("table/key", "Get a key", "table key", of(TableKeys.KeyEntry.class), TableKeys::get);
+        get(
+                "table/keys",
+                "List keys",
+                "table prefix? after? limit?:integer preview?:boolean",
+                of(TableKeys.Range.class),
+                TableKeys::range);
+        get(
+                WATCH,
+                "Watch keys",
+                "table prefix? cursor? waitSeconds?:duration image?:boolean preview?:boolean",
+                of(TableWatch.EventBatch.class),
+                TableWatch::next);
+        write(
+                "put-key",
+                "Write a key, with either text or base64",
+                "table key text? base64? ifVersion?:int64 ttlMs?:duration",
+                of(TableKeys.Written.class),
+                TableKeys::put);
+        write(
+                "delete-key",
+                "Delete a key",
+                "table key ifVersion?:int64",
+                of(TableKeys.Written.class),
+                TableKeys::delete);
+    }
+
+    private void routeQuotas() {
+        String owner = "kind:user|topic|group name rings?:strings";
+        get("quotas", "List quotas", "search?" + PAGE, page(QuotaEndpoints.RingQuota.class), QuotaEndpoints::list);
+        change(
+                "set-quota",
+                "Set a quota",
+                owner + " messagesIn?:rate bytesIn?:rate messagesOut?:rate bytesOut?:rate",
+                CHANGE,
+                QuotaEndpoints::set);
+        change("delete-quota", "Delete a quota", owner, CHANGE, QuotaEndpoints::delete);
+    }
+
+    private void routeUsers(UserEndpoints users) {
+        String flags = " superUser?:boolean enabled?:boolean";
+        String entry = "user rings?:strings resource type?:Custom|Default";
+        get("users", "List users", "search?" + PAGE, page(UserEndpoints.UserSummary.class), users::list);
+        get("user", "Get a user and its policies", "name", of(UserEndpoints.Details.class), users::details);
+        change("create-user", "Create a user", "name rings?:strings secret" + flags, CHANGE, users::create);
+        change(
+                "change-user",
+                "Change a user",
+                "name rings?:strings secret? keepSecret?:boolean" + flags,
+                CHANGE,
+                users::change);
+        change("delete-user", "Delete a user", "name rings?:strings", CHANGE, users::delete);
+        change(
+                "set-policy",
+                "Set a policy",
+                entry + " actions:strings sources?:strings decision?:Allow|Deny",
+                CHANGE,
+                users::setPolicy);
+        change("delete-policy", "Delete a policy", entry, CHANGE, users::deletePolicy);
+    }
+
+    private <T> void get(String path, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
+        add(new ApiOperation("GET", path, summary, parameters, type), Permission.READ, endpoint);
+    }
+
+    private <T> void write(
+            String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
+        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.WRITE, endpoint);
+    }
+
+    /** Registers an action whose permissions the rings check. */
+    private <T> void change(
+            String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
+        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.CHANGE, endpoint);
+    }
+
+    private <T> void operate(
+            String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
+        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.OPERATE, endpoint);
+    }
+
+    private void add(ApiOperation operation, Permission right, Endpoint<?> endpoint) {
+        byPath.computeIfAbsent(PREFIX + operation.path(), any -> new TreeMap<>())
+                .put(operation.method(), new Route(operation, right, endpoint));
+    }
+}

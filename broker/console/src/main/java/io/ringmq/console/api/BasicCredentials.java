@@ -1,0 +1,52 @@
+package io.ringmq.console.api;
+
+import io.ringmq.console.cluster.ApiException;
+import io.ringmq.server.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** The user and secret of HTTP Basic authentication (RFC 7617). */
+record BasicCredentials(String user, String secret) {
+    static final String CHALLENGE = "Basic realm=\"RingMQ\", charset=\"UTF-8\"";
+
+    /**
+     * Returns the credentials of a request, or null if it has none of this scheme.
+     *
+     * @throws ApiException if they are malformed
+     */
+    static @Nullable BasicCredentials of(HttpRequest request) {
+        String[] parts = String.valueOf(request.header("Authorization")).strip().split("\\s+", 2);
+        if (!parts[0].equalsIgnoreCase("Basic")) {
+            return null;
+        }
+        String[] pair = decode(parts.length == 2 ? parts[1] : "").split(":", 2);
+        if (pair.length < 2) {
+            throw malformed();
+        }
+        // A secret has no line break, but "echo USER:SECRET | base64" adds one.
+        return new BasicCredentials(pair[0], pair[1].replaceFirst("\\r?\\n?\\z", ""));
+    }
+
+    /** Returns whether a secret in this request is safe from the network: it came over TLS, or from this machine. */
+    static boolean isAllowed(HttpRequest request) {
+        return request.isHttps() || request.remoteAddress().getAddress().isLoopbackAddress();
+    }
+
+    private static String decode(String base64) {
+        try {
+            return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw malformed();
+        }
+    }
+
+    private static ApiException malformed() {
+        return ApiException.badParameter("Authorization", "must be Basic, followed by USER:SECRET in Base64");
+    }
+
+    @Override
+    public String toString() {
+        return user;
+    }
+}
