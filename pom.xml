@@ -26,6 +26,7 @@
     <module>broker</module>
     <module>namesrv</module>
     <module>client</module>
+    <module>client/opentelemetry</module>
     <module>client/examples</module>
     <module>client/cli</module>
     <module>backup/cli</module>
@@ -90,6 +91,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <elytron.version>2.9.4.Final</elytron.version>
     <jboss-logging.version>3.6.1.Final</jboss-logging.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.5.7-29</zstd.version>
     <kafka.version>4.3.1</kafka.version>
@@ -150,6 +152,7 @@
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-namesrv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-opentelemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft-admin</artifactId><version>${project.version}</version></dependency>

@@ -13,8 +13,18 @@
 
   <dependencies>
     <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-opentelemetry</artifactId><optional>true</optional></dependency>
     <!-- Without a configuration this logger prints little, whereas Logback prints everything. Modules that test the examples do not inherit
          it. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution><id>class-path</id></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

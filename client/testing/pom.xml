@@ -24,7 +24,11 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-client</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- Listed only so that it is built first. -->
+    <!-- Listed only so that they are built first. -->
+    <dependency>
+      <groupId>io.ringmq</groupId><artifactId>ringmq-opentelemetry</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>io.ringmq</groupId><artifactId>ringmq-testing-server</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

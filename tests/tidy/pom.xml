@@ -18,6 +18,7 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-namesrv</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq.internal</groupId><artifactId>ringmq-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-opentelemetry</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-examples</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-backup-cli</artifactId><scope>test</scope></dependency>

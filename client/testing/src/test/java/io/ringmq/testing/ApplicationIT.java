@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplicationIT {
     private static final long MINUTES = 10;
     private static final Path HOME = Path.of("../..").toAbsolutePath().normalize();
-    private static final List<String> MODULES = List.of("remoting", "client", "testing");
+    private static final List<String> MODULES = List.of("remoting", "client", "opentelemetry", "testing");
 
     @TempDir
     private Path directory;

@@ -41,6 +41,7 @@ class PublishedPomsTest {
     @Test
     void areSelfContained() throws IOException {
         assertEquals(List.of("client"), modules("client/shaded"));
+        assertEquals(List.of("opentelemetry"), modules("client/opentelemetry"));
         assertEquals(List.of("remoting"), modules("remoting"));
     }
 }
