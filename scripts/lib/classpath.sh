@@ -3,7 +3,7 @@
 
 readonly RINGMQ_PRODUCT_MODULES="namesrv broker raft/admin client/cli backup/cli"
 readonly RINGMQ_PACKAGING_MODULES="$RINGMQ_PRODUCT_MODULES broker/training"
-readonly RINGMQ_RUN_MODULES="$RINGMQ_PACKAGING_MODULES tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
+readonly RINGMQ_RUN_MODULES="$RINGMQ_PACKAGING_MODULES client/examples tests/cluster tests/bench tests/chaos tests/bench/jmh tests/bench/load tests/bench/client-ringmq tests/bench/client-kafka tests/bench/client-nats tests/system-tests/stock-programs tests/system-tests/stock-client-4.4 tests/system-tests/stock-client-4.9.3 tests/system-tests/stock-client-4.9 tests/system-tests/stock-client-5.0 tests/system-tests/stock-client-5.5 tests/system-tests/stock-client-grpc-5.2"
 readonly RINGMQ_STAMP="target/built.stamp"
 readonly RINGMQ_PRODUCT_STAMP="target/product.stamp"
 readonly RINGMQ_BUILD_LOG="target/build.log"

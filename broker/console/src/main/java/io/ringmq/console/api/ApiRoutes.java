@@ -3,10 +3,10 @@ package io.ringmq.console.api;
 import static io.ringmq.console.api.PendingMessageEndpoints.TIMED;
 import static io.ringmq.console.api.PendingMessageEndpoints.TRANSACTIONAL;
 import static io.ringmq.console.api.ResponseType.file;
+import static io.ringmq.console.api.ResponseType.json;
 import static io.ringmq.console.api.ResponseType.jsonOrCsvFile;
 import static io.ringmq.console.api.ResponseType.list;
 import static io.ringmq.console.api.ResponseType.nullable;
-import static io.ringmq.console.api.ResponseType.of;
 import static io.ringmq.console.api.ResponseType.page;
 import static io.ringmq.console.api.ResponseType.pageOrCsv;
 
@@ -45,16 +45,16 @@ final class ApiRoutes {
             SESSION,
             "Log in with a user and its secret, or with the admin key",
             "user? secret? adminKey?",
-            of(Session.class));
+            json(Session.class));
 
     private static final String PAGE = " offset?:integer limit?:integer";
     private static final String LIST = "search? order?:asc|desc format?:json|csv" + PAGE;
     private static final String MESSAGE = "topic ring position:int64";
-    private static final ResponseType<ClusterChange> CHANGE = of(ClusterChange.class);
-    private static final ResponseType<BacklogSummary> BACKLOGS = of(BacklogSummary.class);
-    private static final ResponseType<BacklogSummary.Change> LOSS = of(BacklogSummary.Change.class);
-    private static final ResponseType<MessageEndpoints.Batch> BATCH = of(MessageEndpoints.Batch.class);
-    private static final ResponseType<RingActions.Outcome> OUTCOME = of(RingActions.Outcome.class);
+    private static final ResponseType<ClusterChange> CHANGE = json(ClusterChange.class);
+    private static final ResponseType<BacklogSummary> BACKLOGS = json(BacklogSummary.class);
+    private static final ResponseType<BacklogSummary.Change> LOSS = json(BacklogSummary.Change.class);
+    private static final ResponseType<MessageEndpoints.Batch> BATCH = json(MessageEndpoints.Batch.class);
+    private static final ResponseType<RingActions.Outcome> OUTCOME = json(RingActions.Outcome.class);
     private static final ResponseType<RollingRestartRunner.Progress> PROGRESS =
             nullable(RollingRestartRunner.Progress.class);
 
@@ -115,20 +115,20 @@ final class ApiRoutes {
                 "overview",
                 "Get health and totals",
                 "since?:time",
-                of(OverviewEndpoint.Overview.class),
+                json(OverviewEndpoint.Overview.class),
                 new OverviewEndpoint(cluster, history)::overview);
         get(
                 "rings",
                 "List nodes, zones and rings",
                 "",
-                of(RingReport.Rings.class),
+                json(RingReport.Rings.class),
                 (client, params) -> new RingReport(client.topologyWithReplicas(RingReport.MAX_AGE_MS)).rings());
-        get("settings", "Compare the nodes' settings", "ring?", of(SettingsReport.class), SettingsReport::of);
+        get("settings", "Compare the nodes' settings", "ring?", json(SettingsReport.class), SettingsReport::of);
         change(
                 "change-setting",
                 "Change a setting of running rings",
                 "key value? rings?:strings",
-                of(SettingsReport.Change.class),
+                json(SettingsReport.Change.class),
                 SettingsReport::change);
         get("ring/backlogs", "List the backlogs of rings", "ring? key? value?", BACKLOGS, SettingsReport::backlogs);
         operate("transfer-leader", "Transfer leadership", "ring to dryRun?:boolean", OUTCOME, rings::transfer);
@@ -167,7 +167,7 @@ final class ApiRoutes {
                 "topic",
                 "Get a topic and its queues",
                 "name" + PAGE,
-                of(CatalogEndpoints.TopicDetails.class),
+                json(CatalogEndpoints.TopicDetails.class),
                 CatalogEndpoints::topic);
         get("topic/config", "Get a topic's settings", "name", list(TopicActions.Config.class), TopicActions::config);
         get(
@@ -204,19 +204,19 @@ final class ApiRoutes {
                 "group",
                 "Get a group and its queues",
                 "name" + PAGE,
-                of(CatalogEndpoints.GroupDetails.class),
+                json(CatalogEndpoints.GroupDetails.class),
                 CatalogEndpoints::group);
         get(
                 "group/clients",
                 "List a group's clients",
                 "name" + PAGE,
-                of(CatalogEndpoints.GroupClients.class),
+                json(CatalogEndpoints.GroupClients.class),
                 CatalogEndpoints::clients);
         get(
                 "group/threads",
                 "Get a client's threads",
                 "name client",
-                of(RunningInfoBody.class),
+                json(RunningInfoBody.class),
                 CatalogEndpoints::threads);
         get("group/config", "Get a group's settings", "name", list(GroupActions.Config.class), GroupActions::config);
         get(
@@ -237,7 +237,7 @@ final class ApiRoutes {
                 "reset-offsets",
                 "Reset a group's offsets",
                 "group topic to:earliest|latest|time time?:time dryRun?:boolean",
-                of(CatalogEndpoints.ResetResult.class),
+                json(CatalogEndpoints.ResetResult.class),
                 CatalogEndpoints::reset);
     }
 
@@ -247,7 +247,7 @@ final class ApiRoutes {
                 "Send a message",
                 "topic body:content encoding?:text|base64 tag? keys?:strings properties?:map"
                         + " delaySeconds?:duration ring? queue?:integer",
-                of(SendEndpoint.Sent.class),
+                json(SendEndpoint.Sent.class),
                 new SendEndpoint(cluster)::send);
         get("messages/by-id", "Find a message by id", "id topic? limit?:integer", BATCH, MessageEndpoints::byId);
         get(
@@ -273,7 +273,7 @@ final class ApiRoutes {
                 "message",
                 "Get a message and its replicas",
                 MESSAGE,
-                of(MessageEndpoints.MessageDetails.class),
+                json(MessageEndpoints.MessageDetails.class),
                 MessageEndpoints::locate);
         get(
                 "message/groups",
@@ -287,8 +287,8 @@ final class ApiRoutes {
         DeadLetterActions actions = new DeadLetterActions(cluster::nowMs, cluster::uptimeMs);
         String search = "group from?:time to?:time cursor? open?:boolean";
         String all = "group until?:time dryRun?:boolean";
-        var results = of(DeadLetterActions.Results.class);
-        var progress = of(DeadLetterActions.BulkProgress.class);
+        var results = json(DeadLetterActions.Results.class);
+        var progress = json(DeadLetterActions.BulkProgress.class);
         get("dead-letters", "List dead letters", search + " limit?:integer", BATCH, DeadLetterEndpoints::list);
         get(
                 "dead-letters/export",
@@ -305,8 +305,8 @@ final class ApiRoutes {
     private void routePendingMessages() {
         String search = "topic search? from?:time limit?:integer";
         get("timers", "List timed messages", PAGE, page(Waiting.class), MessageEndpoints::timers);
-        get("timers/find", "Find timed messages", search, of(Matches.class), TIMED::find);
-        get("timer", "Get a timed message", MESSAGE + " dueAt:int64", of(WaitingDetail.class), TIMED::open);
+        get("timers/find", "Find timed messages", search, json(Matches.class), TIMED::find);
+        get("timer", "Get a timed message", MESSAGE + " dueAt:int64", json(WaitingDetail.class), TIMED::open);
         change(
                 "recall",
                 "Recall a timed message",
@@ -314,56 +314,56 @@ final class ApiRoutes {
                 CHANGE,
                 PendingMessageEndpoints::recall);
         get("transactions", "List open transactions", PAGE, page(Waiting.class), MessageEndpoints::transactions);
-        get("transactions/find", "Find open transactions", search, of(Matches.class), TRANSACTIONAL::find);
-        get("transaction", "Get an open transaction", MESSAGE, of(WaitingDetail.class), TRANSACTIONAL::open);
+        get("transactions/find", "Find open transactions", search, json(Matches.class), TRANSACTIONAL::find);
+        get("transaction", "Get an open transaction", MESSAGE, json(WaitingDetail.class), TRANSACTIONAL::open);
     }
 
     private void routeExplanations() {
         ExplainEndpoints checks = new ExplainEndpoints(cluster);
-        get("group/explain", "Explain a group", "name", of(Explanation.class), ExplainEndpoints::group);
-        get("group/history", "Get a group's last hour", "name", of(History.class), ExplainEndpoints::groupHistory);
-        get("topic/history", "Get a topic's last hour", "name", of(History.class), ExplainEndpoints::topicHistory);
-        get("topic/senders", "List a topic's senders", "name", of(Senders.class), ExplainEndpoints::senders);
-        get("message/story", "Get a message's story", MESSAGE + " group?", of(Story.class), ExplainEndpoints::story);
+        get("group/explain", "Explain a group", "name", json(Explanation.class), ExplainEndpoints::group);
+        get("group/history", "Get a group's last hour", "name", json(History.class), ExplainEndpoints::groupHistory);
+        get("topic/history", "Get a topic's last hour", "name", json(History.class), ExplainEndpoints::topicHistory);
+        get("topic/senders", "List a topic's senders", "name", json(Senders.class), ExplainEndpoints::senders);
+        get("message/story", "Get a message's story", MESSAGE + " group?", json(Story.class), ExplainEndpoints::story);
         get(
                 "message/pending-stories",
                 "Get the stories of timed messages and open transactions",
                 "topic search",
                 list(Story.class),
                 ExplainEndpoints::pending);
-        get("doctor", "Check the cluster", "", of(Checkup.class), checks::doctor);
+        get("doctor", "Check the cluster", "", json(Checkup.class), checks::doctor);
         get("doctor/bundle", "Download a support bundle", "", file("application/zip"), checks::bundle);
     }
 
     private void routeTables() {
-        get("tables", "List tables", "after? limit?:integer", of(TableCatalog.TablePage.class), TableCatalog::list);
-        get("table", "Get a table", "name", of(TableCatalog.Summary.class), TableCatalog::describe);
+        get("tables", "List tables", "after? limit?:integer", json(TableCatalog.TablePage.class), TableCatalog::list);
+        get("table", "Get a table", "name", json(TableCatalog.Summary.class), TableCatalog::describe);
         change("create-table", "Create a table", "name ring?", CHANGE, TableCatalog::create);
         change("delete-table", "Delete a table", "name", LOSS, TableCatalog::delete);
-        get("table/key", "Get a key", "table key", of(TableKeys.KeyEntry.class), TableKeys::get);
+        get("table/key", "Get a key", "table key", json(TableKeys.KeyEntry.class), TableKeys::get);
         get(
                 "table/keys",
                 "List keys",
                 "table prefix? after? limit?:integer preview?:boolean",
-                of(TableKeys.Range.class),
+                json(TableKeys.Range.class),
                 TableKeys::range);
         get(
                 WATCH,
                 "Watch keys",
                 "table prefix? cursor? waitSeconds?:duration image?:boolean preview?:boolean",
-                of(TableWatch.EventBatch.class),
+                json(TableWatch.EventBatch.class),
                 TableWatch::next);
         write(
                 "put-key",
                 "Write a key, with either text or base64",
                 "table key text? base64? ifVersion?:int64 ttlMs?:duration",
-                of(TableKeys.Written.class),
+                json(TableKeys.Written.class),
                 TableKeys::put);
         write(
                 "delete-key",
                 "Delete a key",
                 "table key ifVersion?:int64",
-                of(TableKeys.Written.class),
+                json(TableKeys.Written.class),
                 TableKeys::delete);
     }
 
@@ -383,7 +383,7 @@ final class ApiRoutes {
         String flags = " superUser?:boolean enabled?:boolean";
         String entry = "user rings?:strings resource type?:Custom|Default";
         get("users", "List users", "search?" + PAGE, page(UserEndpoints.UserSummary.class), users::list);
-        get("user", "Get a user and its policies", "name", of(UserEndpoints.Details.class), users::details);
+        get("user", "Get a user and its policies", "name", json(UserEndpoints.Details.class), users::details);
         change("create-user", "Create a user", "name rings?:strings secret" + flags, CHANGE, users::create);
         change(
                 "change-user",

@@ -23,7 +23,7 @@ record ResponseType<T>(
         boolean download) {
     private static final String CSV = "text/csv";
 
-    static <T> ResponseType<T> of(Class<T> type) {
+    static <T> ResponseType<T> json(Class<T> type) {
         return new ResponseType<>(type, List.of(), false, null, false);
     }
 

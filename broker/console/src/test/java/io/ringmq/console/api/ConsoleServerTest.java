@@ -1,6 +1,7 @@
 package io.ringmq.console.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -230,6 +231,31 @@ class ConsoleServerTest {
                 users.audited.toString());
         users.valid = false;
         assertEquals(401, get("rings").status());
+    }
+
+    @Test
+    void everyWordThatTheDescriptionAllowsIsAccepted() {
+        users.enforced = true;
+        basic("ada:right");
+        int tried = 0;
+        for (Map.Entry<String, JsonNode> path :
+                json(get("openapi.json")).path("paths").properties()) {
+            for (JsonNode parameter : path.getValue().at("/get/parameters")) {
+                String name = parameter.path("name").asText();
+                String required = path.getValue()
+                        .at("/get/parameters")
+                        .valueStream()
+                        .filter(other -> other.path("required").asBoolean())
+                        .map(other -> "&" + other.path("name").asText() + "=1")
+                        .collect(Collectors.joining());
+                for (JsonNode word : parameter.at("/schema/enum")) {
+                    String target = path.getKey().substring(1) + "?" + name + "=" + word.asText() + required;
+                    assertNotEquals(400, get(target).status(), target);
+                    tried++;
+                }
+            }
+        }
+        assertTrue(tried > 10);
     }
 
     private void basic(String credentials) {
