@@ -69,3 +69,15 @@ export type Sender = {
 export type Senders = { senders: Sender[]; more: boolean; unreachable: string[] };
 
 export type LastHour = { points: { at: Time; perSecond: number; lag: number }[]; unreachable: string[] };
+
+export type LiteTopic = {
+  name: string;
+  ring: string;
+  start: number;
+  end: number;
+  parentOffset: number | null;
+  lastSendMs: number | null;
+  groups: { group: string; offset: number; lag: number; inFlight: boolean; subscribers: string[] }[];
+};
+
+export type LiteTopics = { count: number; subscriptions: number; rows: LiteTopic[]; next: string | null };

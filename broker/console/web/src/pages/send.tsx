@@ -10,16 +10,18 @@ import { dateTime } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
 import { pairs, type Values } from "../typed";
+import { useIsParent } from "./lite-topics";
 
 /** The send form. It keeps its values after a send. */
 export function SendMessage({ topic }: { topic: string }) {
   const { run, running, result, error } = useAction<Sent>();
   const [unreadable, setUnreadable] = useState(false);
+  const isParent = useIsParent(topic);
   function submit(values: Values) {
     const properties = pairs(values.properties);
     setUnreadable(!properties);
     if (!properties) return;
-    const { body, base64, tag, keys = "", delaySeconds, queue } = values;
+    const { body, base64, tag, keys = "", liteTopic, delaySeconds, queue } = values;
     const request = {
       topic,
       body,
@@ -27,6 +29,7 @@ export function SendMessage({ topic }: { topic: string }) {
       tag: tag?.trim(),
       keys: keys.split(/\s+/).filter(Boolean),
       properties,
+      liteTopic,
       delaySeconds,
       queue,
     };
@@ -41,6 +44,7 @@ export function SendMessage({ topic }: { topic: string }) {
       <TextArea label="Body" name="body" rows={5} required />
       <Check name="base64" label={t("The body is written in Base64")} />
       <div class="fields even">
+        {isParent && <Input label="Lite topic" name="liteTopic" required />}
         <Input label="Tag" name="tag" />
         <Input label="Keys" name="keys" />
         <Input label="Delay in seconds" name="delaySeconds" placeholder={t("90, or 2 hours")} />

@@ -10,6 +10,7 @@ import { bytes, count, dateTime, rate } from "../format";
 import { named, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { GroupList } from "./groups";
+import { LiteTopicsCard } from "./lite-topics";
 import { SendersCard } from "./senders";
 import { CreateTopic, TopicActions, TopicSettings } from "./topic-actions";
 
@@ -79,6 +80,7 @@ export function TopicPage({ name }: { name: string }) {
               ]}
             />
             <LiveHistory key={topic.name} kind="topic" at={at} row={topic} />
+            <LiteTopicsCard topic={name} />
             <SendersCard topic={name} />
             <Card title={t("Queues")}>
               <Queues topic={name} queues={queues} />

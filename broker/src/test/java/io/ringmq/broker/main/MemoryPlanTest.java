@@ -246,7 +246,6 @@ class MemoryPlanTest {
                     USERS,
                     QUOTAS,
                     CONSUMERS,
-                    LITE_SUBSCRIBERS,
                     PRODUCERS -> "[budget](#budgets)";
             case ARCHIVE,
                     REMEMBERED_SENDS,

@@ -73,7 +73,6 @@ public record MemoryPlan(
         IDEMPOTENT_PRODUCERS("idempotent producers", Scope.RING, 2),
 
         CONSUMERS("consumers", Scope.RING, 3),
-        LITE_SUBSCRIBERS("subscribers of lite topics", Scope.RING, 0.5),
         PRODUCERS("producers", Scope.RING, 2),
         REPLICATION("requests waiting for replication", Scope.RING, 6.25, 8, 64),
         STATISTICS("rate statistics", Scope.RING, 2),

@@ -1,5 +1,7 @@
 package io.ringmq.systemtests;
 
+import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.client.admin.Admin;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -41,6 +43,7 @@ record ExplanationsWalk(Chromium chromium, GuardedNode node) {
                 String message = story(tab, hanging.clientId());
                 pendingStory(tab);
                 topic(tab);
+                liteTopics(tab);
                 groups(tab, hanging.clientId());
                 doctor(tab);
                 chinese(tab, message);
@@ -114,6 +117,18 @@ record ExplanationsWalk(Chromium chromium, GuardedNode node) {
         assertThat(tab.named(AriaRole.TABLE, "Senders")).containsText("@" + MARKUP);
         tab.fits();
         tab.inspect("senders");
+    }
+
+    private void liteTopics(ConsoleTab tab) {
+        try (Admin admin = node.adminClient()) {
+            admin.topics().createLite("chats", TopicOptions.none());
+        }
+        node.admin().post("actions/send", "{'topic':'chats','body':'hello','liteTopic':'chat-17'}");
+        tab.open("topics/chats");
+        assertThat(tab.rows("Lite topics")).containsText("chat-17");
+        tab.inspect("lite-topics");
+        tab.field("From name").fill("chat-18");
+        tab.sees("Nothing was found.");
     }
 
     private static void respond(ConsoleTab tab, String path, int status, String json) {

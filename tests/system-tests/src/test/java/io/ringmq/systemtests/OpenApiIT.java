@@ -56,6 +56,7 @@ class OpenApiIT {
         timers();
         transactions();
         topicsAndGroups();
+        liteTopics();
         tables();
         usersAndQuotas();
         cluster();
@@ -134,6 +135,15 @@ class OpenApiIT {
                     "{'topic':'orders','ring':'ring-0','position':%s}".formatted(open.path("position")));
             api.having("GET /topic/senders", TOPIC, "/senders/0");
         }
+    }
+
+    private void liteTopics() {
+        CommandShell ringmq = CommandShell.of(spec.namesrvAddress())
+                .with("RINGMQ_CREDENTIALS", spec.security().superUserFile());
+        ringmq.ok("topic create chats --lite");
+        ringmq.ok("group create assistants --lite chats --wildcard");
+        api.call("POST /actions/send", "{'topic':'chats','body':'hello','liteTopic':'chat-17'}");
+        api.having("GET /topic/lite-topics", "{'name':'chats'}", "/rows/0/groups/0");
     }
 
     private void topicsAndGroups() {

@@ -22,6 +22,7 @@ import io.ringmq.server.explain.Story;
 import io.ringmq.server.http.HttpResponse;
 import io.ringmq.server.inspect.ListRow.GroupRow;
 import io.ringmq.server.inspect.ListRow.TopicRow;
+import io.ringmq.server.inspect.LiteQueries;
 import io.ringmq.server.inspect.QueryResults.Matches;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
@@ -246,7 +247,7 @@ final class ApiRoutes {
                 "send",
                 "Send a message",
                 "topic body:content encoding?:text|base64 tag? keys?:strings properties?:map"
-                        + " delaySeconds?:duration ring? queue?:integer",
+                        + " liteTopic? delaySeconds?:duration ring? queue?:integer",
                 json(SendEndpoint.Sent.class),
                 new SendEndpoint(cluster)::send);
         get("messages/by-id", "Find a message by id", "id topic? limit?:integer", BATCH, MessageEndpoints::byId);
@@ -324,6 +325,12 @@ final class ApiRoutes {
         get("group/history", "Get a group's last hour", "name", json(History.class), ExplainEndpoints::groupHistory);
         get("topic/history", "Get a topic's last hour", "name", json(History.class), ExplainEndpoints::topicHistory);
         get("topic/senders", "List a topic's senders", "name", json(Senders.class), ExplainEndpoints::senders);
+        get(
+                "topic/lite-topics",
+                "List the lite topics of a parent",
+                "name from? limit?:integer",
+                json(LiteQueries.Page.class),
+                ExplainEndpoints::liteTopics);
         get("message/story", "Get a message's story", MESSAGE + " group?", json(Story.class), ExplainEndpoints::story);
         get(
                 "message/pending-stories",

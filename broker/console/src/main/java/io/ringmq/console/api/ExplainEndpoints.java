@@ -6,14 +6,17 @@ import io.ringmq.admin.doctor.Doctor;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.console.cluster.RequestScopedClient;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.server.explain.ExplainException;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.LiteTopicRequests;
 import io.ringmq.server.explain.MessageExplainer;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Story;
 import io.ringmq.server.http.HttpResponse;
+import io.ringmq.server.inspect.LiteQueries;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -50,6 +53,17 @@ final class ExplainEndpoints {
 
     static Senders senders(RequestScopedClient client, Parameters params) {
         return answer(client, "topic", () -> Senders.of(client.rings(), params.text("name")));
+    }
+
+    static LiteQueries.Page liteTopics(RequestScopedClient client, Parameters params) {
+        String from = params.text("from", "");
+        String reason = from.isEmpty() ? null : LiteTopics.reasonInvalid(from);
+        if (reason != null) {
+            throw ApiException.badParameter("from", reason);
+        }
+        LiteQueries.ListQuery query = new LiteQueries.ListQuery(
+                params.text("name"), from, params.integer("limit", 0, LiteQueries.MAX_ROWS, 100));
+        return answer(client, "topic", () -> LiteTopicRequests.list(client.rings(), query));
     }
 
     static History topicHistory(RequestScopedClient client, Parameters params) {

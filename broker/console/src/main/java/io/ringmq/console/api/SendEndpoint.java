@@ -6,6 +6,7 @@ import io.ringmq.console.cluster.NodeReply;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageResponseHeader;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
@@ -101,6 +102,13 @@ final class SendEndpoint {
         properties.put(PropertyNames.UNIQ_KEY, id);
         if (params.has("tag")) {
             properties.put(PropertyNames.TAGS, params.text("tag"));
+        }
+        if (params.has("liteTopic")) {
+            String reason = LiteTopics.reasonInvalid(params.text("liteTopic"));
+            if (reason != null) {
+                throw ApiException.badParameter("liteTopic", reason);
+            }
+            properties.put(PropertyNames.LITE_TOPIC, params.text("liteTopic"));
         }
         List<String> keys = params.optionalTexts("keys");
         if (keys.stream().anyMatch(key -> key.contains(" "))) {

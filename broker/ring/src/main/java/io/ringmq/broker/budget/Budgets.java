@@ -39,6 +39,14 @@ public final class Budgets {
         return budget;
     }
 
+    /** Returns the budget that {@link #ofHeap} has created for a share. */
+    public Budget of(Share share) {
+        return inHeap.stream()
+                .filter(budget -> budget.name().equals(share.label()))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Creates a budget for a table on disk, with the name that refusals and metrics show; see {@link #ofHeap}. */
     public Budget ofDisk(String name, int percent, String remedy, ByteUsage usage) {
         return add(

@@ -12,15 +12,15 @@ import io.ringmq.remoting.transport.MemoryPlan.Share;
 import io.ringmq.store.record.ProposedRecord;
 
 /**
- * The budgets of lite topics: one for their rows, index and subscriptions on disk, and one for the subscribers in the heap.
- * When the first is full, the lite topics that exist go on in its reserve. Thread-safe.
+ * The budget for the rows, index and subscriptions of lite topics on disk. Subscribers count as popped queues in the heap.
+ * When the budget is full, the lite topics that exist go on in its reserve. Thread-safe.
  */
 public final class LiteBudget {
     private static final int DISK_PERCENT = 10;
 
     private final LiteView lite;
     private final Budget topics;
-    private final Budget subscribers;
+    private final Budgets budgets;
 
     public LiteBudget(Budgets budgets, LiteState state) {
         lite = state.view();
@@ -29,8 +29,7 @@ public final class LiteBudget {
                 DISK_PERCENT,
                 "give their parents a shorter " + LiteTopics.EXPIRATION + " or retention",
                 new ByteUsage(lite::bytes, lite::bytesOf));
-        subscribers = budgets.ofHeap(
-                Share.LITE_SUBSCRIBERS, "let each client subscribe to more lite topics", state.subscriberBytes());
+        this.budgets = budgets;
     }
 
     long limitBytes() {
@@ -76,7 +75,7 @@ public final class LiteBudget {
         long heapBytes =
                 group.byClientId.containsKey(command.clientId()) ? 0 : Subscriber.heapBytes(command.clientId());
         ByteCost onDisk = topics.cost(Budget.payer(call), group.parent().name(), bytes);
-        ByteCost inHeap = subscribers.cost(Budget.payer(call), group.name(), heapBytes);
+        ByteCost inHeap = budgets.of(Share.POPPED_QUEUES).cost(Budget.payer(call), group.name(), heapBytes);
         return require(onDisk, Reason.TOO_MANY_SUBSCRIPTIONS)
                 .attachTo(require(inHeap, Reason.TOO_MANY_SUBSCRIPTIONS).attachTo(command.toRecord()));
     }

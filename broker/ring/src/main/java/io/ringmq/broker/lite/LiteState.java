@@ -145,7 +145,7 @@ public final class LiteState implements StatePart {
     }
 
     /** Returns the heap size of the subscribers, by group. Thread-safe. */
-    ByteUsage subscriberBytes() {
+    public ByteUsage subscriberBytes() {
         return subscriptions.heapBytes.usage();
     }
 

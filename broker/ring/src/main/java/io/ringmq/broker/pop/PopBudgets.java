@@ -5,6 +5,7 @@ import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.budget.ByteCost;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.topic.CatalogBudgets;
 import io.ringmq.remoting.transport.MemoryPlan.Share;
@@ -29,7 +30,7 @@ final class PopBudgets {
     private final Budget poppedQueues;
     private final LongAdder refusals;
 
-    PopBudgets(Budgets budgets, CatalogBudgets catalog, PopState pops) {
+    PopBudgets(Budgets budgets, CatalogBudgets catalog, PopState pops, ByteUsage liteSubscribers) {
         this.catalog = catalog;
         this.pops = pops;
         messages = budgets.ofHeap(
@@ -39,7 +40,7 @@ final class PopBudgets {
         poppedQueues = budgets.ofHeap(
                 Share.POPPED_QUEUES,
                 "delete groups that no longer pop",
-                pops.usage().queues.usage());
+                pops.usage().queues.usage().plus(liteSubscribers));
         refusals = budgets.counter(messages.name());
     }
 

@@ -75,7 +75,7 @@ public final class PopFeature implements Feature.ArrivalListener {
         revival = new RevivalScheduler(proposals, pops, revived, runtime);
         times = new PopClock(proposals.clock(), runtime.uptimeMs());
         PopBudgets budgets =
-                new PopBudgets(proposals.budgets(), topics.creations().catalogBudgets(), pops);
+                new PopBudgets(proposals.budgets(), topics.creations().catalogBudgets(), pops, lite.subscriberBytes());
         RetryMigrationRecords moves = new RetryMigrationRecords(view, pops, stored, records, topics, budgets);
         handover = new RetryMigrator(proposals, view, revival, membership.consumers(), moves, runtime);
         membership.onSubscriptions(handover::subscribed);

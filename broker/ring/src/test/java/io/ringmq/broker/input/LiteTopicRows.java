@@ -33,11 +33,11 @@ final class LiteTopicRows {
                         .numbers("number")
                         .wrong("kind", "other", INVALID, "'kind'")
                         .wrong("consumerGroup", "nobody-made-it", ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "--lite")
-                        .wrongBody("a.b", INVALID, "characters"),
+                        .wrongBody("a.b", ResponseCode.MESSAGE_ILLEGAL, "characters"),
                 ofParent(RequestCode.LIST_LITE_TOPICS, "topic", "from", "a", "limit", "1")
                         .numbers("limit")
                         .wrong("limit", "1001", INVALID, "limit")
-                        .wrong("from", "a.b", INVALID, "characters"),
+                        .wrong("from", "a.b", ResponseCode.MESSAGE_ILLEGAL, "characters"),
                 ofParent(RequestCode.RESET_LITE_TOPIC, "topic", "consumerGroup", GROUP, "liteTopic", "a", "offset", "0")
                         .numbers("offset")
                         .refused(INVALID, "no messages")
@@ -45,7 +45,7 @@ final class LiteTopicRows {
                 new BadInputRow(RequestCode.GET_BROKER_LITE_INFO),
                 ofParent(RequestCode.GET_PARENT_TOPIC_INFO, "topic"),
                 ofParent(RequestCode.GET_LITE_TOPIC_INFO, "parentTopic", "liteTopic", "a")
-                        .wrong("liteTopic", "a.b", INVALID, "characters"),
+                        .wrong("liteTopic", "a.b", ResponseCode.MESSAGE_ILLEGAL, "characters"),
                 ofParent(RequestCode.GET_LITE_CLIENT_INFO, "parentTopic", "group", GROUP, "clientId", "c"),
                 ofGroup(RequestCode.GET_LITE_GROUP_INFO),
                 ofGroup(RequestCode.TRIGGER_LITE_DISPATCH));

@@ -69,7 +69,7 @@ class LiteVerdictTest {
         }
         assertEquals(List.of("lite-blocked"), codes());
         assertEquals(
-                "ringmq lite reset cg chat a --to 2",
+                "ringmq lite reset agents chat a --to 2",
                 explain().findings().get(0).command());
     }
 

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /** An in-memory ring with a parent topic and a group that is bound to it, and the calls of that group's clients. */
 public final class LiteRing {
     public static final String PARENT = "chat";
-    public static final String GROUP = "cg";
+    public static final String GROUP = "agents";
     public static final long INVISIBLE_MS = 5_000;
 
     public final TestCall call = new TestCall();
