@@ -1,5 +1,6 @@
 package io.ringmq.systemtests;
 
+import io.ringmq.client.admin.Admin;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.client.consumer.StartPosition;
@@ -68,6 +69,15 @@ final class GuardedNode implements AutoCloseable {
     /** A session of the super user. */
     ApiClient admin() {
         return admin;
+    }
+
+    /** Returns an SDK client of the super user, which the caller closes. */
+    Admin adminClient() {
+        return Admin.builder()
+                .nameservers("127.0.0.1:" + port)
+                .credentials(Credentials.of("admin", SECRET))
+                .timeout(TIMEOUT)
+                .build();
     }
 
     ApiClient session(String user) {

@@ -74,8 +74,8 @@ public final class PopFeature implements Feature.ArrivalListener {
         RevivalRecords revived = new RevivalRecords(view, pops.lite(), stored, records, topics);
         revival = new RevivalScheduler(proposals, pops, revived, runtime);
         times = new PopClock(proposals.clock(), runtime.uptimeMs());
-        PopBudgets budgets =
-                new PopBudgets(proposals.budgets(), topics.creations().catalogBudgets(), pops, lite.subscriberBytes());
+        PopBudgets budgets = new PopBudgets(
+                proposals.budgets(), topics.creations().catalogBudgets(), pops, liteTopics.subscriberBytes());
         RetryMigrationRecords moves = new RetryMigrationRecords(view, pops, stored, records, topics, budgets);
         handover = new RetryMigrator(proposals, view, revival, membership.consumers(), moves, runtime);
         membership.onSubscriptions(handover::subscribed);
