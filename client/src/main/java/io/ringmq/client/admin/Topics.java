@@ -177,6 +177,14 @@ public final class Topics {
                     Reason.ALREADY_EXISTS,
                     "topic '" + topic + "' exists, and is not a parent of lite topics; choose another name");
         }
+        cluster.eachOther(ring -> config(ring, topic)).values().forEach((ring, config) -> {
+            if (config.isPresent()) {
+                throw new AdminException(
+                        Reason.ALREADY_EXISTS,
+                        "topic '" + topic + "' exists in ring " + ring.name()
+                                + ", and a parent belongs in one ring; choose another name");
+            }
+        });
         return create(topic, options.withQueues(1).withType(TopicType.LITE));
     }
 

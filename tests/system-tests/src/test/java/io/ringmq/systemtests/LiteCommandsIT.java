@@ -127,8 +127,9 @@ class LiteCommandsIT {
         ringmq.ok("topic create fixed --lite --ring ring-1");
         assertEquals("Topic fixed exists already.\n", ringmq.ok("topic create fixed"));
         assertEquals(1, ringmq.json("topic describe fixed").path("queues").size());
-        ringmq.fails(1, "cluster spread fixed --yes", "parent of lite topics");
-        ringmq.fails(1, "cluster retire-ring ring-1 --yes", "topic fixed: its lite topics");
+        ringmq.fails(1, "topic create fixed --lite --ring ring-0", "exists in ring ring-1");
+        ringmq.fails(3, "cluster spread fixed --yes", "parent of lite topics");
+        ringmq.fails(3, "cluster retire-ring ring-1 --yes", "topic fixed: its lite topics");
     }
 
     @Test

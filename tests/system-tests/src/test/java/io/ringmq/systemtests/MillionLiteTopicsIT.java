@@ -58,7 +58,6 @@ class MillionLiteTopicsIT {
     void close() {
         producer.close();
         admin.close();
-        consumers.close();
         harness.close();
     }
 

@@ -139,7 +139,8 @@ class OpenApiIT {
 
     private void liteTopics() {
         CommandShell ringmq = CommandShell.of(spec.namesrvAddress())
-                .with("RINGMQ_CREDENTIALS", spec.security().superUserFile());
+                .with("RINGMQ_CREDENTIALS", spec.security().superUserFile())
+                .with("RINGMQ_TLS_TRUSTED", spec.security().authority());
         ringmq.ok("topic create chats --lite");
         ringmq.ok("group create assistants --lite chats --wildcard");
         api.call("POST /actions/send", "{'topic':'chats','body':'hello','liteTopic':'chat-17'}");

@@ -2,7 +2,6 @@ package io.ringmq.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ringmq.admin.cluster.AdminClient;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.remoting.header.PopHeaders.AckMessageHeader;
 import io.ringmq.remoting.header.PopHeaders.ChangeInvisibleTimeHeader;
@@ -21,18 +20,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** Consumes lite topics with the requests that a follower forwards, so that one thread can stand for many clients. */
-final class RawLiteClient implements AutoCloseable {
+final class RawLiteClient {
     private static final String RING = "ring-0";
 
-    private final AdminClient admin;
+    private final LocalCluster cluster;
     private final String group;
     private final String parent;
+    private volatile String leader = "";
 
     RawLiteClient(LocalCluster cluster, String group, String parent) {
-        admin = cluster.admin();
+        this.cluster = cluster;
         this.group = group;
         this.parent = parent;
     }
@@ -60,7 +62,7 @@ final class RawLiteClient implements AutoCloseable {
         Command request = Command.request(
                 RequestCode.POP_MESSAGE,
                 new PopMessageHeader(group, parent, -1, 32, invisible.toMillis(), 0, 0, 0, null, null, true, null));
-        Command response = admin.sendToLeader(RING, request.withField("liteSubscriber", client));
+        Command response = send(request.withField("liteSubscriber", client));
         if (response.code() == ResponseCode.PULL_NOT_FOUND || response.code() == ResponseCode.POLLING_TIMEOUT) {
             return List.of();
         }
@@ -109,13 +111,25 @@ final class RawLiteClient implements AutoCloseable {
     }
 
     private Command call(Command request) {
-        Command response = admin.sendToLeader(RING, request);
+        Command response = send(request);
         assertEquals(ResponseCode.SUCCESS, response.code(), response::toString);
         return response;
     }
 
-    @Override
-    public void close() {
-        admin.close();
+    /** Repeats a request until a leader has responded. */
+    private Command send(Command request) {
+        AtomicReference<Command> result = new AtomicReference<>();
+        cluster.await().until("a response to " + request, Duration.ofMinutes(1), () -> {
+            Optional<Command> response =
+                    leader.isEmpty() ? Optional.empty() : cluster.view().call(leader, request);
+            if (response.filter(answer -> answer.code() != ResponseCode.SERVICE_NOT_AVAILABLE)
+                    .isEmpty()) {
+                leader = cluster.view().leader(RING).orElse("");
+                return false;
+            }
+            result.set(response.get());
+            return true;
+        });
+        return Objects.requireNonNull(result.get());
     }
 }

@@ -173,10 +173,10 @@ class StoredFormatFixtureIT {
     /** Leaves one lite topic consumed and reset, one suspended in its second attempt, and one without a subscriber. */
     private static void writeRecordsOfLiteTopics(LocalCluster cluster, String parent) {
         String group = parent + "-readers";
+        RawLiteClient client = new RawLiteClient(cluster, group, parent);
         try (Admin admin = Admin.builder()
                         .nameservers(cluster.spec().namesrvAddress())
                         .build();
-                RawLiteClient client = new RawLiteClient(cluster, group, parent);
                 Producer producer = producer(cluster)) {
             admin.topics().createLite(parent, TopicOptions.none());
             admin.groups().create(group, GroupOptions.none().withLiteParent(parent));

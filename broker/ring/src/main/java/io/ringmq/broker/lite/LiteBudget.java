@@ -75,9 +75,19 @@ public final class LiteBudget {
         long heapBytes =
                 group.byClientId.containsKey(command.clientId()) ? 0 : Subscriber.heapBytes(command.clientId());
         ByteCost onDisk = topics.cost(Budget.payer(call), group.parent().name(), bytes);
+        if (lite.bytes() + bytes > topics.limitBytes() / 2 && readsStoredMessages(group, command, bytes)) {
+            onDisk = topics.cost(Budget.payer(call), group.parent().name(), 0);
+        }
         ByteCost inHeap = budgets.of(Share.POPPED_QUEUES).cost(Budget.payer(call), group.name(), heapBytes);
         return require(onDisk, Reason.TOO_MANY_SUBSCRIPTIONS)
                 .attachTo(require(inHeap, Reason.TOO_MANY_SUBSCRIPTIONS).attachTo(command.toRecord()));
+    }
+
+    /** Sends can fill the reserve, and consuming frees nothing, so consumers may exceed the budget by a half. */
+    private boolean readsStoredMessages(LiteGroup group, LiteCommand.Subscribe command, long bytes) {
+        return lite.bytes() + bytes <= topics.limitBytes() + topics.limitBytes() / 2
+                && command.names().stream()
+                        .anyMatch(name -> lite.topic(group.parent(), name).messages() > 0);
     }
 
     private static ByteCost require(ByteCost cost, Reason reason) {

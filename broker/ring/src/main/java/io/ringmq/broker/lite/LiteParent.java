@@ -35,6 +35,9 @@ public final class LiteParent {
     /** The number of the last change to a group that concerns every row. */
     volatile long lastChange;
 
+    /** The last change whose run the store has written, so that a sweep finds every row from before it. */
+    volatile long publishedChange;
+
     /** The number of the last change that a sweep has carried to every row. */
     volatile long sweptChange;
 
@@ -113,6 +116,7 @@ public final class LiteParent {
             parent.messages = in.getLong();
             parent.bytes = in.getLong();
             parent.lastChange = in.getLong();
+            parent.publishedChange = parent.lastChange;
             parent.sweptChange = in.getLong();
             return parent;
         });

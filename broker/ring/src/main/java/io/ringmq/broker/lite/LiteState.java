@@ -405,6 +405,7 @@ public final class LiteState implements StatePart {
         subscriptions.published(evictionListener);
         if (needsSweep) {
             needsSweep = false;
+            parents.values().forEach(parent -> parent.publishedChange = parent.lastChange);
             sweepListener.run();
         }
     }

@@ -56,7 +56,7 @@ final class LiteSweep implements DeadlineScheduler.Source {
         }
 
         boolean isUrgent() {
-            return parent.lastChange > parent.sweptChange;
+            return parent.publishedChange > parent.sweptChange;
         }
     }
 
@@ -84,7 +84,7 @@ final class LiteSweep implements DeadlineScheduler.Source {
     public DeadlineScheduler.Round poll(long nowMs) {
         Walk walk =
                 next().filter(next -> next.isUrgent() || next.dueMs <= nowMs).orElse(null);
-        if (walk != null && (walk.after == null || walk.change != walk.parent.lastChange)) {
+        if (walk != null && (walk.after == null || walk.change != walk.parent.publishedChange)) {
             begin(walk, nowMs);
         }
         String after = walk == null ? null : walk.after;
@@ -105,7 +105,7 @@ final class LiteSweep implements DeadlineScheduler.Source {
                 || walk.after != null
                 || (walk.parent.names > 0 && (first > walk.firstPosition || walk.parent.expirationMinutes() > 0));
         walk.after = isNeeded ? "" : null;
-        walk.change = walk.parent.lastChange;
+        walk.change = walk.parent.publishedChange;
         walk.firstPosition = first;
         walk.dueMs = isNeeded ? nowMs : nowMs + PERIOD_MS;
     }

@@ -97,6 +97,17 @@ public final class LiteView {
         return names;
     }
 
+    /** Returns the lite topics that have last become ready for a subscriber, the newest first. */
+    public List<String> lastReady(Subscriber subscriber, int max) {
+        List<String> names = new ArrayList<>();
+        KeyRange range = KeyRange.of(subscriber.readyKey(0), subscriber.readyKey(Long.MAX_VALUE));
+        store.scan(Family.LITE, range, StateStore.Direction.DESCENDING, (key, value) -> {
+            names.add(new String(value, StandardCharsets.US_ASCII));
+            return names.size() < max;
+        });
+        return names;
+    }
+
     /** Returns the lite topics in which a group has unfinished messages, those with the oldest first. */
     public List<String> unfinished(LiteGroup group, int max) {
         List<String> names = new ArrayList<>();
@@ -170,6 +181,11 @@ public final class LiteView {
         public long unconsumed() {
             long afterStart = Math.max(0, end() - group.startPosition);
             return lag() + Math.max(0, Math.min(afterStart, group.parent().messages - group.messages));
+        }
+
+        @Override
+        public boolean hasBegun() {
+            return group.subscriptions > 0 || group.lag < group.messages;
         }
 
         @Override

@@ -73,8 +73,8 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
                     Reason.INVALID,
                     "group " + group.name() + " receives all lite topics; its clients subscribe to none");
         }
-        boolean adds = request.kind() == Kind.ADD || request.kind() == Kind.REPLACE;
-        if (names.size() > (adds ? group.settings.quota() : LiteSettings.MAX_QUOTA)) {
+        // A complete set may hold what a higher quota has admitted.
+        if (names.size() > (request.kind() == Kind.ADD ? group.settings.quota() : LiteSettings.MAX_QUOTA)) {
             throw new RefusedException(Reason.TOO_MANY_SUBSCRIPTIONS, LiteSubscriptions.overQuota(group));
         }
         Change change = new Change(call, request, group, outcome);

@@ -5,6 +5,7 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.message.Retry;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.LagTopics;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
@@ -78,6 +79,15 @@ final class OffsetCopyHandler {
             throw new CommandException(ResponseCode.INVALID_PARAMETER, reason);
         }
         topics.requireGroup(header.destinationGroup());
+        for (String group : List.of(header.sourceGroup(), header.destinationGroup())) {
+            GroupConfig config = view.group(group);
+            if (config != null && config.lite().topic() != null) {
+                throw new CommandException(
+                        ResponseCode.INVALID_PARAMETER,
+                        "group " + group
+                                + " consumes lite topics, whose offsets cannot be copied; use 'ringmq group reset'");
+            }
+        }
         RemotingCall call = new RemotingCall(request, responder);
         Outcome<Command> outcome = call.responding(response -> response);
         proposals.afterBarrier(

@@ -150,6 +150,11 @@ public final class OffsetResetHandler {
             return requireInQueue(header, Objects.requireNonNull(header.offset()));
         }
         long target = offsetAtTime(header, queueId);
+        if (!header.force() && view.liteProgress(header.consumerGroup(), header.topic()) != null) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "a reset moves a group in all lite topics, some perhaps forward; force it, or use 'ringmq lite reset'");
+        }
         long committed = view.nextOffset(header.consumerGroup(), header.topic(), queueId);
         return header.force() || committed < 0 ? target : Math.min(target, committed);
     }

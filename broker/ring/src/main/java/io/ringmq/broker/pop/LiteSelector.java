@@ -72,11 +72,32 @@ final class LiteSelector {
      */
     List<Selection> select(Subscriber subscriber, int maxMessages, int maxBytes, Consumer<List<Long>> passedOver) {
         LiteGroup group = subscriber.group();
-        List<Selection> chosen = new ArrayList<>();
         List<RuntimeException> failures = new ArrayList<>(0);
+        int candidates = maxMessages + MAX_FAILURES;
+        List<Selection> chosen =
+                select(group, unclaimed(subscriber, candidates), maxMessages, maxBytes, passedOver, failures);
+        if (chosen.isEmpty() && failures.size() == MAX_FAILURES && !(failures.get(0) instanceof ColdReadException)) {
+            // Failing lite topics keep their turn. While the archive is away, those with new messages are last in line.
+            List<String> newest = lite.lastReady(subscriber, candidates);
+            chosen = select(group, newest, maxMessages, maxBytes, passedOver, new ArrayList<>(0));
+        }
+        if (chosen.isEmpty() && !failures.isEmpty()) {
+            throw failures.get(0);
+        }
+        return chosen;
+    }
+
+    private List<Selection> select(
+            LiteGroup group,
+            List<String> names,
+            int maxMessages,
+            int maxBytes,
+            Consumer<List<Long>> passedOver,
+            List<RuntimeException> failures) {
+        List<Selection> chosen = new ArrayList<>();
         int messages = 0;
         int bytes = 0;
-        for (String name : unclaimed(subscriber, maxMessages + MAX_FAILURES)) {
+        for (String name : names) {
             if (messages >= maxMessages || bytes >= maxBytes || failures.size() == MAX_FAILURES) {
                 break;
             }
@@ -92,9 +113,6 @@ final class LiteSelector {
                 messages += selection.entries.size();
                 bytes += selection.bytes();
             }
-        }
-        if (chosen.isEmpty() && !failures.isEmpty()) {
-            throw failures.get(0);
         }
         return chosen;
     }

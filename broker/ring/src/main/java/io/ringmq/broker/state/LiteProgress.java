@@ -19,6 +19,9 @@ public interface LiteProgress {
     /** Returns the number of subscriptions of all the group's clients. */
     long subscriptions();
 
+    /** Returns whether the group has a subscription, or has finished a message that still exists. */
+    boolean hasBegun();
+
     /** Looks up the progress of groups. */
     @FunctionalInterface
     interface Source {

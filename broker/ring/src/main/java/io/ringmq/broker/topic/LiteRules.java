@@ -79,7 +79,7 @@ final class LiteRules {
         }
         String parent = before.topic();
         LiteProgress progress = parent == null ? null : view.liteProgress(requested.name(), parent);
-        if (progress != null && !Objects.equals(parent, after.topic())) {
+        if (progress != null && progress.hasBegun() && !Objects.equals(parent, after.topic())) {
             throw invalid("group " + requested.name() + " would lose its progress in the lite topics of " + parent
                     + "; create another group, or delete this one first");
         }
@@ -88,6 +88,14 @@ final class LiteRules {
                 && (before.isExclusive() != after.isExclusive() || before.isWildcard() != after.isWildcard())) {
             throw invalid("clients of group " + requested.name()
                     + " have subscriptions; stop them before you change how they share lite topics");
+        }
+        if (after.topic() != null && !after.topic().equals(parent)) {
+            for (String topic : view.consumedTopics(requested.name())) {
+                if (!topic.equals(after.topic()) && !topic.equals(parent)) {
+                    throw invalid("group " + requested.name() + " consumes topic " + topic
+                            + ", which it could not once it is bound to a parent; create another group");
+                }
+            }
         }
         if (after.isWildcard() && after.topic() != null && otherWildcards(requested, view) >= MAX_WILDCARD_GROUPS) {
             throw invalid("a parent has at most " + MAX_WILDCARD_GROUPS

@@ -250,6 +250,7 @@ class LiteDeliveryTest {
     void aLiteGroupRefusesOrdinaryConsumersAndAnOrdinaryGroupLiteOnes() {
         PopRequest ordinary = new PopRequest(GROUP, PARENT, -1, 1, 1_000, 0, true, null, null, false, false, null, "");
         assertTrue(ring.pop(ordinary).refusal(Reason.FORBIDDEN).text().contains("only lite consumers"));
+        ring.bind("cg").response(ResponseCode.SUCCESS);
         ring.leader.pull(TestRing.pullHeader(PARENT, 0, "*")).response(ResponseCode.NO_PERMISSION);
         PopRequest lite = PopRequest.ofLiteTopics("other", PARENT, "one", 1, 1_000, 0, null, false);
         assertTrue(

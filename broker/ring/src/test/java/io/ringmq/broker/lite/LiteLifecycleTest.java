@@ -20,12 +20,15 @@ import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.inspect.LiteQueries;
 import io.ringmq.server.inspect.RecordJson;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -182,13 +185,56 @@ class LiteLifecycleTest {
     }
 
     @Test
+    void aConsumerThatRestartsCanReadWhatHasFilledTheBudget() {
+        ring.leader.diskBytes = 100_000;
+        IntStream.range(0, 400).forEach(i -> ring.trySend("a", "a" + i));
+        ring.trySend("a", "x").response(ResponseCode.SYSTEM_BUSY);
+        ring.subscribe("restarted", "a");
+        assertEquals("a0", ring.receive("restarted", 1).get(0).body());
+    }
+
+    @Test
+    void requestsThatWouldSkipMessagesUnaskedAreRefused() {
+        ring.bind("source").response(ResponseCode.SUCCESS);
+        ring.send("b0");
+        ring.leader
+                .handle(
+                        RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                        new ResetOffsetHeader(GROUP, PARENT, -1, null, -1, false))
+                .response(ResponseCode.INVALID_PARAMETER);
+        ring.leader
+                .handle(Command.request(
+                        RequestCode.CLONE_GROUP_OFFSET,
+                        Map.of("srcGroup", "source", "destGroup", GROUP, "topic", PARENT, "offline", "true")))
+                .response(ResponseCode.INVALID_PARAMETER);
+        ring.subscribe("one", "b");
+        assertEquals("b0", ring.consume("one"));
+    }
+
+    @Test
+    void aGroupOfOtherTopicsCannotBeBoundAndAnUnusedOneCanBeBoundAnew() {
+        ring.leader.createTopic("orders", 1);
+        ring.leader.propose(Records.commitOffsets(List.of(new OffsetCommit("billing", "orders", 0, 0))));
+        ring.bind("billing").response(ResponseCode.INVALID_PARAMETER);
+        ring.bind(GROUP, "lite.bind.topic=other").response(ResponseCode.SUCCESS);
+        ring.bind(GROUP).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void anUnchangedSetPassesALoweredQuota() {
+        ring.subscribe("one", "a", "b", "c");
+        ring.bind(GROUP, "lite.sub.client.quota=2").response(ResponseCode.SUCCESS);
+        ring.sync("one", Kind.REPLACE, "a", "b", "c").result();
+    }
+
+    @Test
     void whatCannotChangeInPlaceIsRefused() {
+        ring.subscribe("one", "a");
         assertEquals(1, Objects.requireNonNull(ring.leader.view().topic(PARENT)).queues());
         ring.putParent(",+message.type=NORMAL").response(ResponseCode.INVALID_PARAMETER);
         ring.putParent(",+lite.topic.expiration=soon").response(ResponseCode.INVALID_PARAMETER);
         ring.bind(GROUP, "lite.bind.topic=other").response(ResponseCode.INVALID_PARAMETER);
         ring.bind(GROUP, "lite.sub.modle=Exclusive").response(ResponseCode.INVALID_PARAMETER);
-        ring.subscribe("one", "a");
         ring.bind(GROUP, "lite.sub.model=Exclusive").response(ResponseCode.INVALID_PARAMETER);
         for (String more : List.of("DELAY\0012\2", "TIMER_DELAY_MS\0011000\2", "__LITE_TOPIC\1b\2")) {
             ring.leader.send(PARENT, "x", "__LITE_TOPIC\1a\2" + more).response(ResponseCode.MESSAGE_ILLEGAL);
