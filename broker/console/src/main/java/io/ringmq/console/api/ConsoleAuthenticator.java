@@ -22,7 +22,7 @@ public interface ConsoleAuthenticator {
     /**
      * Returns the user of a person that a trusted proxy has authenticated, or null if the login is refused.
      *
-     * @param person the name from the proxy, which may be empty or any text
+     * @param person the name from the proxy, which may be any text that is not empty
      * @param groupUser the user that the person's groups map to, which applies if no user has the person's name
      */
     default @Nullable Principal loginByProxy(String person, @Nullable String groupUser, InetAddress from) {

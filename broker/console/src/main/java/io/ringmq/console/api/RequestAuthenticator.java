@@ -140,11 +140,12 @@ final class RequestAuthenticator {
         String person = proxyHeader(request, proxy.userHeader());
         String groupUser =
                 proxy.groups().isEmpty() ? null : proxy.userOfGroups(proxyHeader(request, proxy.groupsHeader()));
-        if (person.isEmpty() && groupUser == null) {
+        // Groups alone would hide a disabled user, and a client can make some proxies drop a header of its choice.
+        if (person.isEmpty()) {
             return null;
         }
         Principal account = accounts.loginByProxy(person, groupUser, from);
-        return new Identity(account, account == null ? null : Method.PROXY, person.isEmpty() ? null : person);
+        return new Identity(account, account == null ? null : Method.PROXY, person);
     }
 
     /** Returns a header as UTF-8, or an empty string. A repeated header is refused, because the client may have sent one. */

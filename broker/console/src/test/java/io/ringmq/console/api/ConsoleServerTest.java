@@ -365,12 +365,19 @@ class ConsoleServerTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
-            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "'';staff;viewer", "bob;staffers;null"})
+            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "bob;staffers;null"})
     void theFirstMappingOfAPersonsGroupsApplies(String person, String groups, String user) throws IOException {
         trustProxy();
         headers.put("remote-user", person);
         headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         assertEquals(user, user());
+    }
+
+    @Test
+    void groupsWithoutAPersonLetNobodyIn() throws IOException {
+        trustProxy();
+        headers.put("remote-groups", "staff");
+        assertEquals("login-required", code("rings"));
     }
 
     @Test
