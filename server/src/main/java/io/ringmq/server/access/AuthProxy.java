@@ -55,9 +55,12 @@ public record AuthProxy(List<AddressRange> from, String userHeader, String group
         return from.stream().anyMatch(range -> range.contains(address.getAddress()));
     }
 
-    /** Returns the user of the first mapping whose group is in a comma-separated list, or null if there is none. */
+    /**
+     * Returns the user of the first mapping whose group is in a comma-separated list, or null if there is none. Spaces
+     * outside ASCII are part of a name.
+     */
     public @Nullable String userOfGroups(String list) {
-        List<String> names = Stream.of(list.split(",")).map(String::strip).toList();
+        List<String> names = Stream.of(list.split(",")).map(String::trim).toList();
         return groups.stream()
                 .filter(mapping -> names.contains(mapping.group()))
                 .map(GroupMapping::user)

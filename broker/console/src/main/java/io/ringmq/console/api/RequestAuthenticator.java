@@ -154,7 +154,8 @@ final class RequestAuthenticator {
             throw ApiException.badParameter(name, "is repeated; the proxy must replace this header, not add to it");
         }
         String value = Objects.requireNonNullElse(request.header(name), "");
-        return new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
+        // strip() would also remove Unicode's spaces, and turn another person's name into that of a user.
+        return new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).trim();
     }
 
     private Identity byBasic(HttpRequest request, BasicCredentials basic) {

@@ -380,6 +380,17 @@ class ConsoleServerTest {
         assertEquals("login-required", code("rings"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"ada\u3000;guests", "\u2003ada;guests", "bob;guests,staff\u3000"})
+    void aNameWithAUnicodeSpaceIsAnotherName(String person, String groups) throws IOException {
+        trustProxy();
+        headers.put("remote-user", new String(person.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        assertEquals("unknown-proxy-user", code("rings"));
+    }
+
     @Test
     void aPersonWithoutAUserIsNamedAndCanStillLogIn() throws IOException {
         trustProxy();
