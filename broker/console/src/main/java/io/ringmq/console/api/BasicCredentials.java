@@ -28,9 +28,13 @@ record BasicCredentials(String user, String secret) {
         return new BasicCredentials(pair[0], pair[1].replaceFirst("\\r?\\n?\\z", ""));
     }
 
-    /** Returns whether a secret in this request is safe from the network: it came over TLS, or from this machine. */
+    /**
+     * Returns whether a secret in this request is safe from the network: it came over TLS or from this machine, and no
+     * proxy says that it has received it in plain text.
+     */
     static boolean isAllowed(HttpRequest request) {
-        return request.isHttps() || request.remoteAddress().getAddress().isLoopbackAddress();
+        return !"http".equals(request.header("X-Forwarded-Proto"))
+                && (request.isHttps() || request.remoteAddress().getAddress().isLoopbackAddress());
     }
 
     private static String decode(String base64) {

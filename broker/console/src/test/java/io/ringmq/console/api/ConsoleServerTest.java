@@ -320,6 +320,17 @@ class ConsoleServerTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void basicNeedsTlsToALocalProxy(boolean tlsFromProxy) {
+        users.enforced = true;
+        tls = tlsFromProxy;
+        headers.put("x-forwarded-proto", "http");
+        assertNull(get("rings").headers().get("WWW-Authenticate"));
+        basic("ada:right");
+        assertEquals("tls-required", code("rings"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"Basic", "Basic ada:right", "basic YWRh"})
     void malformedCredentialsAreNamed(String header) {
         headers.put("authorization", header);
