@@ -113,8 +113,11 @@ public final class OpenTelemetryInterceptor implements Interceptor {
         };
     }
 
+    /** A message that is forwarded, or comes from an outbox, already has a context. The link keeps it reachable. */
     private Completion send(InterceptedMessage message) {
-        Span span = span(message, SpanKind.PRODUCER).startSpan();
+        Span span = span(message, SpanKind.PRODUCER)
+                .addLink(Span.fromContext(extract(message.properties())).getSpanContext())
+                .startSpan();
         try {
             propagator.inject(
                     Context.current().with(span), message, (any, name, value) -> message.setProperty(name, value));

@@ -106,6 +106,18 @@ class OpenTelemetryInterceptorTest {
     }
 
     @Test
+    void aSendLinksToTheContextThatItReplaces() {
+        Map<String, String> stored = run(Operation.SEND, Map.of());
+        run(Operation.SEND, stored);
+        assertEquals(List.of(), span(0).getLinks());
+        assertEquals(
+                List.of(span(0).getSpanId()),
+                span(1).getLinks().stream()
+                        .map(link -> link.getSpanContext().getSpanId())
+                        .toList());
+    }
+
+    @Test
     void aListenerRunsInTheSendersTraceWithItsBaggage() {
         Map<String, String> sent;
         try (Scope scope = Baggage.builder().put("tenant", "café").build().makeCurrent()) {
