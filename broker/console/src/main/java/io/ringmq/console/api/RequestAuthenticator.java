@@ -140,11 +140,12 @@ final class RequestAuthenticator {
         String person = proxyHeader(request, proxy.userHeader());
         String groupUser =
                 proxy.groups().isEmpty() ? null : proxy.userOfGroups(proxyHeader(request, proxy.groupsHeader()));
-        if (person.isEmpty() && groupUser == null) {
+        // Groups alone would hide a disabled user, and a client can make some proxies drop a header of its choice.
+        if (person.isEmpty()) {
             return null;
         }
         Principal account = accounts.loginByProxy(person, groupUser, from);
-        return new Identity(account, account == null ? null : Method.PROXY, person.isEmpty() ? null : person);
+        return new Identity(account, account == null ? null : Method.PROXY, person);
     }
 
     /** Returns a header as UTF-8, or an empty string. A repeated header is refused, because the client may have sent one. */
@@ -153,7 +154,8 @@ final class RequestAuthenticator {
             throw ApiException.badParameter(name, "is repeated; the proxy must replace this header, not add to it");
         }
         String value = Objects.requireNonNullElse(request.header(name), "");
-        return new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
+        // strip() would also remove Unicode's spaces, and turn another person's name into that of a user.
+        return new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).trim();
     }
 
     private Identity byBasic(HttpRequest request, BasicCredentials basic) {

@@ -320,6 +320,17 @@ class ConsoleServerTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void basicNeedsTlsToALocalProxy(boolean tlsFromProxy) {
+        users.enforced = true;
+        tls = tlsFromProxy;
+        headers.put("x-forwarded-proto", "http");
+        assertNull(get("rings").headers().get("WWW-Authenticate"));
+        basic("ada:right");
+        assertEquals("tls-required", code("rings"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"Basic", "Basic ada:right", "basic YWRh"})
     void malformedCredentialsAreNamed(String header) {
         headers.put("authorization", header);
@@ -365,12 +376,30 @@ class ConsoleServerTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
-            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "'';staff;viewer", "bob;staffers;null"})
+            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "bob;staffers;null"})
     void theFirstMappingOfAPersonsGroupsApplies(String person, String groups, String user) throws IOException {
         trustProxy();
         headers.put("remote-user", person);
         headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         assertEquals(user, user());
+    }
+
+    @Test
+    void groupsWithoutAPersonLetNobodyIn() throws IOException {
+        trustProxy();
+        headers.put("remote-groups", "staff");
+        assertEquals("login-required", code("rings"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"ada\u3000;guests", "\u2003ada;guests", "bob;guests,staff\u3000"})
+    void aNameWithAUnicodeSpaceIsAnotherName(String person, String groups) throws IOException {
+        trustProxy();
+        headers.put("remote-user", new String(person.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        assertEquals("unknown-proxy-user", code("rings"));
     }
 
     @Test
