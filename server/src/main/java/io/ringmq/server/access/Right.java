@@ -59,6 +59,17 @@ public record Right(ResourceType type, String name, List<Action> actions, boolea
         return constant.name().charAt(0) + constant.name().substring(1).toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the enum constant with this name, ignoring case. */
+    public static <E extends Enum<E>> E parseEnum(Class<E> type, String what, String text) {
+        List<E> known = List.of(type.getEnumConstants());
+        return known.stream()
+                .filter(constant -> constant.name().equalsIgnoreCase(text.strip()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text.substring(0, Math.min(text.length(), 64)) + "' is no " + what + "; there are "
+                                + known.stream().map(Right::displayName).toList()));
+    }
+
     /** Returns the actions as text, such as {@code Sub or Get}. */
     public static String displayName(List<Action> anyOf) {
         return anyOf.stream().map(Right::displayName).collect(Collectors.joining(" or "));

@@ -1,6 +1,7 @@
 package io.ringmq.broker.access;
 
 import io.ringmq.remoting.access.Action;
+import io.ringmq.server.access.ResourcePattern;
 import io.ringmq.server.access.Right.ResourceType;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ final class AllowedNames {
                 .filter(policy -> policy.appliesTo(List.of(anyOf), address))
                 .toList();
         for (int index = 0; index < policies.size(); index++) {
-            Policy.Resources resources = policies.get(index).resources();
+            ResourcePattern resources = policies.get(index).resources();
             (resources.prefix() ? byPrefix : byName).putIfAbsent(resources.name(), index);
         }
         byPrefix.keySet().forEach(prefix -> prefixLengths.add(prefix.length()));

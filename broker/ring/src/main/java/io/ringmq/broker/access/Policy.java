@@ -3,13 +3,11 @@ package io.ringmq.broker.access;
 import io.ringmq.remoting.access.Action;
 import io.ringmq.remoting.body.AccessBodies.EntryBody;
 import io.ringmq.server.access.AddressRange;
+import io.ringmq.server.access.ResourcePattern;
 import io.ringmq.server.access.Right;
-import io.ringmq.server.access.Right.ResourceType;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sources the addresses that it applies to; empty for all
  */
-record Policy(Rank rank, Resources resources, List<Action> actions, List<AddressRange> sources, Decision decision) {
+record Policy(
+        Rank rank, ResourcePattern resources, List<Action> actions, List<AddressRange> sources, Decision decision) {
     static final int MAX_SOURCES = 256;
 
     /**
@@ -25,9 +24,9 @@ record Policy(Rank rank, Resources resources, List<Action> actions, List<Address
      * and a user has only one of them.
      */
     static final Comparator<Policy> PRECEDENCE = Comparator.comparing(Policy::rank)
-            .thenComparing(policy -> policy.resources.type == null)
-            .thenComparing(policy -> policy.resources.prefix)
-            .thenComparing(policy -> -policy.resources.name.length())
+            .thenComparing(policy -> policy.resources.type() == null)
+            .thenComparing(policy -> policy.resources.prefix())
+            .thenComparing(policy -> -policy.resources.name().length())
             .thenComparing(policy -> policy.resources.toString());
 
     /** The type of an entry. A default entry applies only where no custom entry matches. */
@@ -42,41 +41,6 @@ record Policy(Rank rank, Resources resources, List<Action> actions, List<Address
     }
 
     /**
-     * A resource pattern: {@code *}, {@code Topic:*}, {@code Topic:order*} or {@code Topic:orders}.
-     *
-     * @param type null for all types
-     * @param prefix whether longer names match too
-     */
-    record Resources(@Nullable ResourceType type, String name, boolean prefix) {
-        private static final Pattern FORM = Pattern.compile("(\\w{1,20}):(?=.)([^*,;\\p{Cntrl}]{0,255})(\\*?)");
-
-        static Resources parse(String text) {
-            if (text.strip().equals("*")) {
-                return new Resources(null, "", true);
-            }
-            Matcher parts = FORM.matcher(text.strip());
-            if (!parts.matches()) {
-                throw new IllegalArgumentException(
-                        "a resource is *, or a type and a name of up to 255 characters that may end with *, such as Topic:orders or Group:billing-*");
-            }
-            return new Resources(
-                    parseEnum(ResourceType.class, "type of resource", parts.group(1)),
-                    parts.group(2).strip(),
-                    !parts.group(3).isEmpty());
-        }
-
-        boolean includes(ResourceType resourceType, String resourceName) {
-            return type == null
-                    || (type == resourceType && (prefix ? resourceName.startsWith(name) : resourceName.equals(name)));
-        }
-
-        @Override
-        public String toString() {
-            return type == null ? "*" : Right.displayName(type) + ":" + name + (prefix ? "*" : "");
-        }
-    }
-
-    /**
      * Parses an entry.
      *
      * @throws IllegalArgumentException if a value is invalid; the message names it
@@ -88,35 +52,24 @@ record Policy(Rank rank, Resources resources, List<Action> actions, List<Address
         }
         return new Policy(
                 parseRank(rank),
-                Resources.parse(entry.resource()),
+                ResourcePattern.parse(entry.resource()),
                 entry.actions().stream()
-                        .map(action -> parseEnum(Action.class, "action", action))
+                        .map(action -> Right.parseEnum(Action.class, "action", action))
                         .distinct()
                         .toList(),
                 entry.sourceIps().stream()
                         .map(source -> AddressRange.parse(source.strip()))
                         .toList(),
-                parseEnum(Decision.class, "decision", entry.decision()));
+                Right.parseEnum(Decision.class, "decision", entry.decision()));
     }
 
     static Rank parseRank(@Nullable String text) {
-        return text == null || text.isBlank() ? Rank.CUSTOM : parseEnum(Rank.class, "type of policy", text);
-    }
-
-    /** Returns the enum constant with this name, ignoring case. */
-    static <E extends Enum<E>> E parseEnum(Class<E> type, String what, String text) {
-        List<E> known = List.of(type.getEnumConstants());
-        return known.stream()
-                .filter(constant -> constant.name().equalsIgnoreCase(text.strip()))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "'" + text.substring(0, Math.min(text.length(), 64)) + "' is no " + what + "; there are "
-                                + known.stream().map(Right::displayName).toList()));
+        return text == null || text.isBlank() ? Rank.CUSTOM : Right.parseEnum(Rank.class, "type of policy", text);
     }
 
     boolean matches(Right right, String address) {
         return resources.includes(right.type(), right.name())
-                && !(right.byName() && resources.prefix && decision == Decision.ALLOW)
+                && !(right.byName() && resources.prefix() && decision == Decision.ALLOW)
                 && appliesTo(right.actions(), address);
     }
 

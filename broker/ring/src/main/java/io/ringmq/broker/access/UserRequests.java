@@ -10,6 +10,7 @@ import io.ringmq.remoting.header.AccessHeaders.UserHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.access.ResourcePattern;
 import io.ringmq.server.access.Right;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +95,8 @@ final class UserRequests {
         String status = Objects.requireNonNullElse(body.userStatus(), "");
         return new User(
                 user.name(),
-                type.isBlank() ? user.isSuper() : Policy.parseEnum(Type.class, "type of user", type) == Type.SUPER,
-                status.isBlank() ? user.enabled() : Policy.parseEnum(Status.class, "status", status) == Status.ENABLE,
+                type.isBlank() ? user.isSuper() : Right.parseEnum(Type.class, "type of user", type) == Type.SUPER,
+                status.isBlank() ? user.enabled() : Right.parseEnum(Status.class, "status", status) == Status.ENABLE,
                 user.secrets(),
                 user.policies());
     }
@@ -136,7 +137,7 @@ final class UserRequests {
         String name = subject(request);
         AclHeader header = AclHeader.parse(request);
         String resource = header.resource();
-        Policy.Resources resources = resource == null || resource.isBlank() ? null : Policy.Resources.parse(resource);
+        ResourcePattern resources = resource == null || resource.isBlank() ? null : ResourcePattern.parse(resource);
         Policy.Rank rank = header.policyType() == null ? null : Policy.parseRank(header.policyType());
         Predicate<Policy> toDelete = policy ->
                 (resources == null || policy.resources().equals(resources)) && (rank == null || policy.rank() == rank);

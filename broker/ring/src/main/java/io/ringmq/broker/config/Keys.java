@@ -2,23 +2,19 @@ package io.ringmq.broker.config;
 
 import io.ringmq.remoting.message.DelayLevels;
 import io.ringmq.remoting.settings.SettingValues;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.settings.ServerKeys;
 import io.ringmq.server.settings.SettingKey;
-import io.ringmq.server.value.ByteSize;
-import io.ringmq.server.value.Limits;
 import io.ringmq.store.commitlog.FlushMode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Every key of a broker's properties file; docs/reference/configuration.md is generated from this list. */
 final class Keys {
-    private static final long MIN_MAX_LOG_BYTES = 16L << 20;
-
     static final SettingKey<String> CLUSTER_NAME = new SettingKey<>(
             "clusterName",
             "DefaultCluster",
@@ -171,27 +167,6 @@ final class Keys {
             "With less free space in dataDir, the node rejects messages and reports why. Reads, offset commits and"
                     + " deletions continue.");
 
-    static final SettingKey<Integer> FILE_RESERVED_TIME = SettingKey.time(
-            "fileReservedTime",
-            72,
-            TimeUnit.HOURS,
-            1,
-            87_600,
-            "Hours for which a log segment is kept after its last write. It is then deleted during deleteWhen, or at"
-                    + " once if disk usage exceeds diskMaxUsedSpaceRatio.");
-    static final SettingKey<Set<Integer>> DELETE_WHEN = SettingKey.plain(
-            "deleteWhen",
-            "04",
-            "hours from 00 to 23, separated by ';' or ','",
-            "The hours of the day, in the time zone of the machine, in which old segments are deleted.",
-            RetentionSettings::parseHours);
-    static final SettingKey<Long> MAX_LOG_BYTES = SettingKey.plain(
-            "maxLogBytes",
-            "unlimited",
-            "16MiB or more, or unlimited",
-            "Maximum size of one ring's log on this node. Above it the oldest segments are deleted, regardless of their"
-                    + " age and of deleteWhen.",
-            Keys::maxLogBytes);
     static final SettingKey<Integer> DISK_MAX_USED_RATIO = SettingKey.percent(
             "diskMaxUsedSpaceRatio",
             75,
@@ -284,34 +259,6 @@ final class Keys {
             "Maximum bytes of requests per ring that wait for replication. Above it sends are rejected with SYSTEM_BUSY"
                     + " (2).");
 
-    static final SettingKey<Integer> MAX_MESSAGE_BYTES = SettingKey.plain(
-            "maxMessageBytes",
-            "4194304",
-            "1024 to 15728640",
-            "Maximum size of a message body, and of the body of a batch. Values above 4 MiB need feature level 2, and"
-                    + " are capped at segmentBytes minus 1 MiB.",
-            text -> (int) SettingKey.within(ByteSize.parse(text), 1024, 15 << 20));
-    static final SettingKey<Boolean> AUTO_CREATE_TOPICS = SettingKey.flag(
-            "autoCreateTopicEnable",
-            false,
-            "Whether a send to an unknown topic creates it, with the default topic TBW102 as its template, as in"
-                    + " RocketMQ.");
-    static final SettingKey<Integer> DEFAULT_QUEUES = SettingKey.integer(
-            "defaultTopicQueueNums",
-            8,
-            1,
-            1024,
-            "The number of queues of TBW102, which is the maximum for an automatically created topic.");
-    static final SettingKey<Boolean> AUTO_CREATE_GROUPS = SettingKey.flag(
-            "autoCreateSubscriptionGroup",
-            true,
-            "Whether the first heartbeat of an unknown consumer group creates it.");
-    static final SettingKey<Integer> GROUP_EXPIRY_SEC = SettingKey.timeOrForever(
-            "groupExpirySec",
-            7 * 24 * 3600,
-            TimeUnit.SECONDS,
-            "Seconds after which an idle consumer group [expires](../retention.md#idle-groups), unless an operator created"
-                    + " it. 0 disables expiry.");
     static final SettingKey<String> DELAY_LEVELS = SettingKey.plain(
             "messageDelayLevel",
             "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h",
@@ -365,15 +312,6 @@ final class Keys {
             "Maximum pulls per ring that wait for new messages. Further pulls that would have to wait are rejected with"
                     + " SYSTEM_BUSY (2).");
 
-    static final SettingKey<Integer> TRANSACTION_CHECK_INTERVAL_MS = SettingKey.time(
-            "transactionCheckInterval",
-            30_000,
-            TimeUnit.MILLISECONDS,
-            1_000,
-            3_600_000,
-            "Milliseconds between two [checks of an open transaction](../guarantees.md#transactions). Below 5000, the"
-                    + " checks may run out before stock producers reconnect after a restart of all nodes.");
-
     /** All keys by purpose, in the order of the documentation. */
     static final List<KeyGroup> GROUPS = List.of(
             new KeyGroup(
@@ -419,14 +357,14 @@ final class Keys {
             new KeyGroup("Zones", ZONE, Zones.NETWORKS, COMPRESS_BETWEEN_ZONES),
             new KeyGroup(
                     "Topics, groups and messages",
-                    MAX_MESSAGE_BYTES,
-                    AUTO_CREATE_TOPICS,
-                    DEFAULT_QUEUES,
-                    AUTO_CREATE_GROUPS,
-                    GROUP_EXPIRY_SEC,
+                    LiveKeys.MAX_MESSAGE_BYTES,
+                    LiveKeys.AUTO_CREATE_TOPICS,
+                    LiveKeys.DEFAULT_QUEUES,
+                    LiveKeys.AUTO_CREATE_GROUPS,
+                    LiveKeys.GROUP_EXPIRY_SEC,
                     DELAY_LEVELS,
                     TIMER_MAX_DELAY_SEC,
-                    TRANSACTION_CHECK_INTERVAL_MS,
+                    LiveKeys.TRANSACTION_CHECK_INTERVAL_MS,
                     OFFSET_COMMIT_INTERVAL_MS,
                     FOLLOWER_READ_BYTES),
             new KeyGroup(
@@ -441,9 +379,9 @@ final class Keys {
                     SkippedEntry.KEY),
             new KeyGroup(
                     "Retention and full disks",
-                    FILE_RESERVED_TIME,
-                    DELETE_WHEN,
-                    MAX_LOG_BYTES,
+                    LiveKeys.FILE_RESERVED_TIME,
+                    LiveKeys.DELETE_WHEN,
+                    LiveKeys.MAX_LOG_BYTES,
                     DISK_MAX_USED_RATIO,
                     DISK_CLEAN_FORCIBLY_RATIO,
                     DISK_WARNING_RATIO,
@@ -477,17 +415,6 @@ final class Keys {
         String levels = String.join(" ", SettingValues.list(text.toLowerCase(Locale.ROOT)));
         DelayLevels.parse(levels);
         return levels;
-    }
-
-    private static long maxLogBytes(String text) {
-        if (Limits.isUnlimited(text)) {
-            return Long.MAX_VALUE;
-        }
-        long bytes = ByteSize.parse(text);
-        if (bytes < MIN_MAX_LOG_BYTES) {
-            throw new IllegalArgumentException(text + " is below " + ByteSize.format(MIN_MAX_LOG_BYTES));
-        }
-        return bytes;
     }
 
     private static List<String> addresses(String text) {

@@ -1,7 +1,7 @@
 package io.ringmq.broker.config;
 
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.settings.SettingKey;
-import io.ringmq.server.value.ByteSize;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,27 +17,18 @@ import org.slf4j.LoggerFactory;
  * ring's state as texts by key name, and override the nodes' files.
  */
 public final class LiveKey<T> {
-    public static final LiveKey<Integer> FILE_RESERVED_TIME = of(Keys.FILE_RESERVED_TIME);
-    public static final LiveKey<Set<Integer>> DELETE_WHEN = of(Keys.DELETE_WHEN);
-    public static final LiveKey<Long> MAX_LOG_BYTES = of(Keys.MAX_LOG_BYTES);
-    public static final LiveKey<Integer> MAX_MESSAGE_BYTES = new LiveKey<>(Keys.MAX_MESSAGE_BYTES, "maxMessageSize");
-    public static final LiveKey<Boolean> AUTO_CREATE_TOPICS = of(Keys.AUTO_CREATE_TOPICS);
-    public static final LiveKey<Integer> DEFAULT_QUEUES = of(Keys.DEFAULT_QUEUES);
-    public static final LiveKey<Boolean> AUTO_CREATE_GROUPS = of(Keys.AUTO_CREATE_GROUPS);
-    public static final LiveKey<Integer> GROUP_EXPIRY_SEC = of(Keys.GROUP_EXPIRY_SEC);
-    public static final LiveKey<Integer> TRANSACTION_CHECK_INTERVAL_MS = of(Keys.TRANSACTION_CHECK_INTERVAL_MS);
-    public static final LiveKey<Integer> PULL_MESSAGES = of(SettingKey.integer(
-            "maxTransferCountOnMessageInMemory",
-            32,
-            1,
-            1024,
-            "Most messages in the answer to a pull of a stock client."));
-    public static final LiveKey<Integer> PULL_BYTES = of(SettingKey.plain(
-            "maxTransferBytesOnMessageInMemory",
-            "1048576",
-            "1024 to 1048576",
-            "Most bytes of messages in the answer to a pull of a stock client, but for a single larger one.",
-            text -> (int) SettingKey.within(ByteSize.parse(text), 1 << 10, 1 << 20)));
+    public static final LiveKey<Integer> FILE_RESERVED_TIME = of(LiveKeys.FILE_RESERVED_TIME);
+    public static final LiveKey<Set<Integer>> DELETE_WHEN = of(LiveKeys.DELETE_WHEN);
+    public static final LiveKey<Long> MAX_LOG_BYTES = of(LiveKeys.MAX_LOG_BYTES);
+    public static final LiveKey<Integer> MAX_MESSAGE_BYTES =
+            new LiveKey<>(LiveKeys.MAX_MESSAGE_BYTES, "maxMessageSize");
+    public static final LiveKey<Boolean> AUTO_CREATE_TOPICS = of(LiveKeys.AUTO_CREATE_TOPICS);
+    public static final LiveKey<Integer> DEFAULT_QUEUES = of(LiveKeys.DEFAULT_QUEUES);
+    public static final LiveKey<Boolean> AUTO_CREATE_GROUPS = of(LiveKeys.AUTO_CREATE_GROUPS);
+    public static final LiveKey<Integer> GROUP_EXPIRY_SEC = of(LiveKeys.GROUP_EXPIRY_SEC);
+    public static final LiveKey<Integer> TRANSACTION_CHECK_INTERVAL_MS = of(LiveKeys.TRANSACTION_CHECK_INTERVAL_MS);
+    public static final LiveKey<Integer> PULL_MESSAGES = of(LiveKeys.PULL_MESSAGES);
+    public static final LiveKey<Integer> PULL_BYTES = of(LiveKeys.PULL_BYTES);
 
     private static final List<LiveKey<?>> ALL = List.of(
             FILE_RESERVED_TIME,

@@ -1,11 +1,10 @@
 package io.ringmq.broker.config;
 
-import io.ringmq.remoting.settings.SettingValues;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.settings.Settings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The settings that determine when log segments are deleted.
@@ -49,23 +48,12 @@ public record RetentionSettings(int reservedHours, Set<Integer> deleteHours, lon
 
     static RetentionSettings of(Settings values) {
         return new RetentionSettings(
-                values.get(Keys.FILE_RESERVED_TIME),
-                values.get(Keys.DELETE_WHEN),
-                values.get(Keys.MAX_LOG_BYTES),
+                values.get(LiveKeys.FILE_RESERVED_TIME),
+                values.get(LiveKeys.DELETE_WHEN),
+                values.get(LiveKeys.MAX_LOG_BYTES),
                 new DiskRatios(
                         values.get(Keys.DISK_MAX_USED_RATIO),
                         values.get(Keys.DISK_CLEAN_FORCIBLY_RATIO),
                         values.get(Keys.DISK_WARNING_RATIO)));
-    }
-
-    static Set<Integer> parseHours(String text) {
-        Set<Integer> hours = new TreeSet<>();
-        for (String part : SettingValues.list(text)) {
-            if (!part.matches("[0-9]{1,2}") || Integer.parseInt(part) > 23) {
-                throw new IllegalArgumentException("'" + part + "' is not an hour from 0 to 23");
-            }
-            hours.add(Integer.parseInt(part));
-        }
-        return Set.copyOf(hours);
     }
 }

@@ -5,6 +5,7 @@ import static io.ringmq.server.settings.Settings.RocketMqKey.same;
 import io.ringmq.server.rocketmq.RocketMqKeys;
 import io.ringmq.server.rocketmq.RocketMqKeys.Advice;
 import io.ringmq.server.rocketmq.Verdict;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.settings.ServerKeys;
 import io.ringmq.server.settings.Settings.RocketMqKey;
 import io.ringmq.server.settings.SettingsFile.Line;
@@ -23,7 +24,7 @@ final class RocketMqNames {
             same("brokerClusterName", Keys.CLUSTER_NAME),
             same("brokerIP1", Keys.ADVERTISED_ADDRESS),
             same("flushDiskType", Keys.FLUSH),
-            same("maxMessageSize", Keys.MAX_MESSAGE_BYTES),
+            same("maxMessageSize", LiveKeys.MAX_MESSAGE_BYTES),
             same("tls.server.mode", ServerKeys.TLS_MODE),
             same("tls.server.certPath", ServerKeys.TLS_CERTIFICATE),
             same("tls.server.keyPath", ServerKeys.TLS_KEY),

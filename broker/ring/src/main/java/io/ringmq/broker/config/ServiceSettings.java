@@ -1,5 +1,6 @@
 package io.ringmq.broker.config;
 
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.settings.Settings;
 
 /**
@@ -42,18 +43,18 @@ public record ServiceSettings(
 
     static ServiceSettings of(Settings values) {
         return new ServiceSettings(
-                values.get(Keys.MAX_MESSAGE_BYTES),
-                values.get(Keys.AUTO_CREATE_TOPICS),
-                values.get(Keys.DEFAULT_QUEUES),
-                values.get(Keys.AUTO_CREATE_GROUPS),
+                values.get(LiveKeys.MAX_MESSAGE_BYTES),
+                values.get(LiveKeys.AUTO_CREATE_TOPICS),
+                values.get(LiveKeys.DEFAULT_QUEUES),
+                values.get(LiveKeys.AUTO_CREATE_GROUPS),
                 values.get(Keys.DELAY_LEVELS),
-                values.get(Keys.TRANSACTION_CHECK_INTERVAL_MS),
+                values.get(LiveKeys.TRANSACTION_CHECK_INTERVAL_MS),
                 values.get(Keys.TIMER_MAX_DELAY_SEC),
                 new Consumers(
                         values.get(Keys.OFFSET_COMMIT_INTERVAL_MS),
                         values.get(Keys.MAX_LONG_POLLS),
                         values.get(Keys.FOLLOWER_READ_BYTES),
-                        values.get(Keys.GROUP_EXPIRY_SEC),
+                        values.get(LiveKeys.GROUP_EXPIRY_SEC),
                         Zones.of(values)));
     }
 }

@@ -1,0 +1,121 @@
+package io.ringmq.server.settings;
+
+import io.ringmq.remoting.settings.SettingValues;
+import io.ringmq.server.value.ByteSize;
+import io.ringmq.server.value.Limits;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/** The keys that can change while a ring runs. Tools check values with them before they change anything. */
+public final class LiveKeys {
+    private static final long MIN_MAX_LOG_BYTES = 16L << 20;
+
+    public static final SettingKey<Integer> FILE_RESERVED_TIME = SettingKey.time(
+            "fileReservedTime",
+            72,
+            TimeUnit.HOURS,
+            1,
+            87_600,
+            "Hours for which a log segment is kept after its last write. It is then deleted during deleteWhen, or at"
+                    + " once if disk usage exceeds diskMaxUsedSpaceRatio.");
+    public static final SettingKey<Set<Integer>> DELETE_WHEN = SettingKey.plain(
+            "deleteWhen",
+            "04",
+            "hours from 00 to 23, separated by ';' or ','",
+            "The hours of the day, in the time zone of the machine, in which old segments are deleted.",
+            LiveKeys::parseHours);
+    public static final SettingKey<Long> MAX_LOG_BYTES = SettingKey.plain(
+            "maxLogBytes",
+            "unlimited",
+            "16MiB or more, or unlimited",
+            "Maximum size of one ring's log on this node. Above it the oldest segments are deleted, regardless of their"
+                    + " age and of deleteWhen.",
+            LiveKeys::maxLogBytes);
+    public static final SettingKey<Integer> MAX_MESSAGE_BYTES = SettingKey.plain(
+            "maxMessageBytes",
+            "4194304",
+            "1024 to 15728640",
+            "Maximum size of a message body, and of the body of a batch. Values above 4 MiB need feature level 2, and"
+                    + " are capped at segmentBytes minus 1 MiB.",
+            text -> (int) SettingKey.within(ByteSize.parse(text), 1024, 15 << 20));
+    public static final SettingKey<Boolean> AUTO_CREATE_TOPICS = SettingKey.flag(
+            "autoCreateTopicEnable",
+            false,
+            "Whether a send to an unknown topic creates it, with the default topic TBW102 as its template, as in"
+                    + " RocketMQ.");
+    public static final SettingKey<Integer> DEFAULT_QUEUES = SettingKey.integer(
+            "defaultTopicQueueNums",
+            8,
+            1,
+            1024,
+            "The number of queues of TBW102, which is the maximum for an automatically created topic.");
+    public static final SettingKey<Boolean> AUTO_CREATE_GROUPS = SettingKey.flag(
+            "autoCreateSubscriptionGroup",
+            true,
+            "Whether the first heartbeat of an unknown consumer group creates it.");
+    public static final SettingKey<Integer> GROUP_EXPIRY_SEC = SettingKey.timeOrForever(
+            "groupExpirySec",
+            7 * 24 * 3600,
+            TimeUnit.SECONDS,
+            "Seconds after which an idle consumer group [expires](../retention.md#idle-groups), unless an operator created"
+                    + " it. 0 disables expiry.");
+    public static final SettingKey<Integer> TRANSACTION_CHECK_INTERVAL_MS = SettingKey.time(
+            "transactionCheckInterval",
+            30_000,
+            TimeUnit.MILLISECONDS,
+            1_000,
+            3_600_000,
+            "Milliseconds between two [checks of an open transaction](../guarantees.md#transactions). Below 5000, the"
+                    + " checks may run out before stock producers reconnect after a restart of all nodes.");
+    public static final SettingKey<Integer> PULL_MESSAGES = SettingKey.integer(
+            "maxTransferCountOnMessageInMemory",
+            32,
+            1,
+            1024,
+            "Most messages in the answer to a pull of a stock client.");
+    public static final SettingKey<Integer> PULL_BYTES = SettingKey.plain(
+            "maxTransferBytesOnMessageInMemory",
+            "1048576",
+            "1024 to 1048576",
+            "Most bytes of messages in the answer to a pull of a stock client, but for a single larger one.",
+            text -> (int) SettingKey.within(ByteSize.parse(text), 1 << 10, 1 << 20));
+
+    public static final List<SettingKey<?>> ALL = List.of(
+            FILE_RESERVED_TIME,
+            DELETE_WHEN,
+            MAX_LOG_BYTES,
+            MAX_MESSAGE_BYTES,
+            AUTO_CREATE_TOPICS,
+            DEFAULT_QUEUES,
+            AUTO_CREATE_GROUPS,
+            GROUP_EXPIRY_SEC,
+            TRANSACTION_CHECK_INTERVAL_MS,
+            PULL_MESSAGES,
+            PULL_BYTES);
+
+    private LiveKeys() {}
+
+    private static long maxLogBytes(String text) {
+        if (Limits.isUnlimited(text)) {
+            return Long.MAX_VALUE;
+        }
+        long bytes = ByteSize.parse(text);
+        if (bytes < MIN_MAX_LOG_BYTES) {
+            throw new IllegalArgumentException(text + " is below " + ByteSize.format(MIN_MAX_LOG_BYTES));
+        }
+        return bytes;
+    }
+
+    private static Set<Integer> parseHours(String text) {
+        Set<Integer> hours = new TreeSet<>();
+        for (String part : SettingValues.list(text)) {
+            if (!part.matches("[0-9]{1,2}") || Integer.parseInt(part) > 23) {
+                throw new IllegalArgumentException("'" + part + "' is not an hour from 0 to 23");
+            }
+            hours.add(Integer.parseInt(part));
+        }
+        return Set.copyOf(hours);
+    }
+}
