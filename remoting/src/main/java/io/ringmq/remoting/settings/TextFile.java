@@ -19,7 +19,6 @@ public final class TextFile {
     /** The character that replaces bytes that cannot be decoded. */
     public static final char UNREADABLE = '\uFFFD';
 
-    private static final int MAX_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private static final Set<PosixFilePermission> INSECURE_PERMISSIONS =
@@ -34,18 +33,24 @@ public final class TextFile {
      * @throws IOException with the file's description, its location and the problem
      */
     public static String read(Path file, String description) throws IOException {
+        return read(file, description, 1);
+    }
+
+    /** Like {@link #read(Path, String)}, with another limit than 1 MiB. */
+    public static String read(Path file, String description, int maxMib) throws IOException {
+        int maxBytes = maxMib << 20;
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
+            bytes = in.readNBytes(maxBytes + 1);
         } catch (IOException e) {
             String from = file.isAbsolute()
                     ? ""
                     : "; '" + file + "' was looked for in " + Path.of("").toAbsolutePath();
             throw new IOException(description + " " + file.toAbsolutePath().normalize() + " " + reason(e) + from, e);
         }
-        if (bytes.length > MAX_BYTES) {
-            throw new IOException(description + " " + file.toAbsolutePath()
-                    + " is larger than 1 MiB; check that it is the right file");
+        if (bytes.length > maxBytes) {
+            throw new IOException(description + " " + file.toAbsolutePath() + " is larger than " + maxMib
+                    + " MiB; check that it is the right file");
         }
         String text = new String(bytes, encoding(bytes));
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;

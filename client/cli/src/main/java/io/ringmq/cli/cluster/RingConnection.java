@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options by which a command reaches all rings of a cluster, as a mixin. */
-final class RingConnection {
+public final class RingConnection {
     /** The requests that use the admin key even if there is a user, because a new ring may not know that user. */
     private static final Set<Integer> KEY_REQUESTS = Set.of(
             RequestCode.AUTH_LIST_USER,
@@ -57,10 +57,15 @@ final class RingConnection {
         return keyFile != null ? keyFile : settings.file(ProfileKey.KEY_FILE);
     }
 
-    <T> T run(Session session, Function<MigrationContext, T> task) throws IOException {
+    /** Returns the admin key, or null if neither the option nor the profile names one. */
+    public @Nullable AdminKey key(ConnectionSettings settings) throws IOException {
+        Path file = keyFile(settings);
+        return file == null ? null : AdminKey.read(file);
+    }
+
+    public <T> T run(Session session, Function<MigrationContext, T> task) throws IOException {
         ClusterAccess access = session.cluster();
-        Path file = keyFile(session.settings());
-        AdminKey key = file == null ? null : AdminKey.read(file);
+        AdminKey key = key(session.settings());
         Credentials user = access.credentials();
         SecureRandom nonces = new SecureRandom();
         try (EventLoops loops = new EventLoops("cluster", 1);
@@ -74,7 +79,10 @@ final class RingConnection {
                     access.timeout().toMillis());
             return task.apply(new MigrationContext(
                     session.settings().nameserverList(),
-                    transport,
+                    (address, request) -> client.invoke(
+                            address,
+                            user == null ? request : user.sign(request),
+                            access.timeout().toMillis()),
                     transport,
                     cluster,
                     Set.of(),

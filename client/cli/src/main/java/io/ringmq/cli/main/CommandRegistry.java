@@ -9,6 +9,8 @@ import io.ringmq.cli.admin.SettingCommand;
 import io.ringmq.cli.admin.TableCommand;
 import io.ringmq.cli.admin.TopicCommand;
 import io.ringmq.cli.admin.UserCommand;
+import io.ringmq.cli.apply.ApplyCommand;
+import io.ringmq.cli.apply.ExportCommand;
 import io.ringmq.cli.cluster.ClusterCommand;
 import io.ringmq.cli.consume.ConsumeCommand;
 import io.ringmq.cli.explain.DoctorCommand;
@@ -33,6 +35,8 @@ final class CommandRegistry {
             "acl",
             "quota",
             "setting",
+            "apply",
+            "export",
             "cluster",
             "doctor",
             "backup",
@@ -61,6 +65,8 @@ final class CommandRegistry {
             case "acl" -> new AclCommand(session);
             case "quota" -> new QuotaCommand(session);
             case "setting" -> new SettingCommand(session);
+            case "apply" -> new ApplyCommand(session);
+            case "export" -> new ExportCommand(session);
             case "cluster" -> ClusterCommand.create(session);
             case "doctor" -> new DoctorCommand(session);
             case "migrate" -> MigrateCommand.create(session);

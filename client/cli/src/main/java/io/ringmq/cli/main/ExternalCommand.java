@@ -19,7 +19,8 @@ record ExternalCommand(String name) implements Runnable {
                         "Run a ring of one node on this machine, with nameserver and console.",
                         "--data-dir=",
                         "--port",
-                        "--set");
+                        "--set",
+                        "--apply=");
             case "broker" ->
                 of(name, "Run a node (--config FILE), or check its settings (--check FILE).", "--config=", "--check=");
             case "namesrv" -> of(name, "Run a nameserver (--config FILE).", "--config=");

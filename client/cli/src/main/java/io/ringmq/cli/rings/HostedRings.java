@@ -44,6 +44,20 @@ public final class HostedRings {
         return hosts;
     }
 
+    /** Throws an {@link UnavailableException} if a leader's node hosts a ring that is neither listed nor retired. */
+    public static void requireListed(BrokerTopology rings) {
+        HostedRings hosts = new HostedRings();
+        rings.all().forEach(ring -> hosts.add(ring.master()));
+        Set<String> missing = new TreeSet<>();
+        hosts.nodes.values().forEach(node -> missing.addAll(node.ports.keySet()));
+        rings.all().forEach(ring -> missing.remove(ring.name()));
+        missing.removeIf(hosts::isRetired);
+        if (!missing.isEmpty()) {
+            throw new UnavailableException(
+                    "the nodes host " + String.join(", ", missing) + ", which the nameservers do not list", null);
+        }
+    }
+
     /** Adds a node and returns true, unless it is down. The commands name the nodes that they have read. */
     private boolean addIfReachable(ServerClient server) {
         try {

@@ -20,20 +20,25 @@ import java.util.function.Predicate;
  *
  * @param byRing the changes that would create the quotas, by ring name and by a label such as "user shop"
  */
-record RingQuotas(Map<String, Map<String, Change>> byRing) {
+public record RingQuotas(Map<String, Map<String, Change>> byRing) {
     static RingQuotas read(BrokerTopology rings) {
         Map<String, Map<String, Change>> byRing = new TreeMap<>();
         for (BrokerNodes ring : rings.all()) {
             Map<String, Change> quotas = new TreeMap<>();
-            Command listed = ring.master().invoke(QuotaRules.list(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
-            if (listed.code() == ResponseCode.SUCCESS) {
-                QuotaBody.decodeList(listed.body()).stream()
-                        .map(RingQuotas::creation)
-                        .forEach(quota -> quotas.put(label(quota), quota));
-            }
+            of(ring).forEach(quota -> quotas.put(label(quota), quota));
             byRing.put(ring.name(), quotas);
         }
         return new RingQuotas(byRing);
+    }
+
+    /** Returns the changes that would create the quotas of one ring. */
+    public static List<Change> of(BrokerNodes ring) {
+        Command listed = ring.master().invoke(QuotaRules.list(), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        return listed.code() == ResponseCode.SUCCESS
+                ? QuotaBody.decodeList(listed.body()).stream()
+                        .map(RingQuotas::creation)
+                        .toList()
+                : List.of();
     }
 
     private static Change creation(QuotaBody quota) {

@@ -128,7 +128,8 @@ public record BrokerMetadata(
         return groups.containsKey(group) && !isInternal(group);
     }
 
-    private static boolean isInternal(String group) {
+    /** Returns whether brokers or their tools use a group of this name. */
+    public static boolean isInternal(String group) {
         return INTERNAL_GROUPS.contains(group) || GroupNames.isSystem(group);
     }
 

@@ -85,7 +85,8 @@ public record Preparation(
                 .map(inventory::placement);
     }
 
-    private static TopicConfig copy(TopicPlacement topic, int ringCount) {
+    /** Returns the settings of a topic in each of so many rings, where it is not yet writable. */
+    public static TopicConfig copy(TopicPlacement topic, int ringCount) {
         if (TopicNames.isDeadLetter(topic.name())) {
             return TopicConfig.of(topic.name(), 1, Permissions.READ_WRITE);
         }

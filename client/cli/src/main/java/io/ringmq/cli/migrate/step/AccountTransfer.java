@@ -26,7 +26,8 @@ public final class AccountTransfer {
                 .toList());
     }
 
-    private static BrokerAccounts ofOld(BrokerNodes broker, BrokerMetadata metadata) {
+    /** Returns the accounts of one broker of Apache RocketMQ. */
+    public static BrokerAccounts ofOld(BrokerNodes broker, BrokerMetadata metadata) {
         if (metadata.isSet("aclEnable")) {
             return BrokerAccounts.UNLISTED;
         }

@@ -49,7 +49,9 @@ public record BrokerTopology(
                 old(
                         context,
                         Listing.merge(listings.values(), Listing::rocketMqBrokers)
-                                .values()),
+                                .values(),
+                        "--from-cluster",
+                        "--from-credentials"),
                 rings,
                 findings);
     }
@@ -75,6 +77,28 @@ public record BrokerTopology(
             throw new CliException("these nameservers serve several clusters; name one with --cluster");
         }
         return new BrokerTopology(List.copyOf(listings.keySet()), rings(context, rings), List.of(), findings);
+    }
+
+    /**
+     * Finds the brokers of one cluster, as the {@link #old} ones: the rings, or else those of Apache RocketMQ.
+     *
+     * @param rocketMq whether to take the latter even if there are rings
+     */
+    public static BrokerTopology ofOneKind(MigrationContext context, boolean rocketMq) {
+        List<Finding> findings = new ArrayList<>();
+        Map<ServerClient, Listing> listings = list(context, List.of(), findings);
+        Collection<BrokerData> brokers =
+                Listing.merge(listings.values(), Listing::rocketMqBrokers).values();
+        if (!rocketMq
+                && (brokers.isEmpty()
+                        || !Listing.merge(listings.values(), Listing::rings).isEmpty())) {
+            return ofRings(context, List.of());
+        }
+        return new BrokerTopology(
+                List.copyOf(listings.keySet()),
+                old(context, brokers, "--cluster", "--credentials"),
+                List.of(),
+                findings);
     }
 
     /** Returns the listings of the nameservers that respond, and adds a finding for each of the others. */
@@ -132,7 +156,11 @@ public record BrokerTopology(
         return this;
     }
 
-    private static List<BrokerNodes> old(MigrationContext context, Collection<BrokerData> oldBrokers) {
+    private static List<BrokerNodes> old(
+            MigrationContext context,
+            Collection<BrokerData> oldBrokers,
+            String clusterOption,
+            String credentialsOption) {
         SortedSet<String> clusters =
                 oldBrokers.stream().map(BrokerData::cluster).collect(Collectors.toCollection(TreeSet::new));
         String chosen = context.oldCluster();
@@ -142,7 +170,7 @@ public record BrokerTopology(
         }
         if (chosen == null ? clusters.size() > 1 : !clusters.contains(chosen)) {
             throw new CliException("the old clusters of these nameservers are " + String.join(", ", clusters)
-                    + "; name one with --from-cluster");
+                    + "; name one with " + clusterOption);
         }
         return oldBrokers.stream()
                 .filter(broker -> chosen == null || broker.cluster().equals(chosen))
@@ -153,7 +181,7 @@ public record BrokerTopology(
                                 "broker " + broker.brokerName(),
                                 address,
                                 context.toOld(),
-                                "--from-credentials",
+                                credentialsOption,
                                 OLD_WINDOW)))
                 .toList();
     }

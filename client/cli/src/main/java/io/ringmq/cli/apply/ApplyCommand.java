@@ -1,0 +1,176 @@
+package io.ringmq.cli.apply;
+
+import io.ringmq.cli.apply.file.Declarations;
+import io.ringmq.cli.apply.file.FileSchema;
+import io.ringmq.cli.apply.file.Section;
+import io.ringmq.cli.cluster.RingConnection;
+import io.ringmq.cli.migrate.step.BrokerTopology;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.Confirmation;
+import io.ringmq.cli.session.Session;
+import io.ringmq.cli.terminal.TerminalText;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.server.admin.AdminKey;
+import io.ringmq.server.admin.SecretCipher;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes a cluster equal to files. */
+@Command(
+        name = "apply",
+        description = "Make topics, tables, groups, users, rights, quotas and live settings equal to YAML files.",
+        footer = {
+            "",
+            "Examples:",
+            "  ringmq apply cluster.yaml --check",
+            "  ringmq apply topics.yaml users.yaml",
+            "  ringmq apply cluster.yaml --prune --yes",
+            "",
+            "Exit codes: 0 if the cluster matches the files, 3 if --check finds a difference."
+        })
+public final class ApplyCommand implements Callable<Integer> {
+    private static final int MAX_PROBLEMS_SHOWN = 20;
+
+    @Parameters(paramLabel = "FILE", description = "files such as 'ringmq export' writes, of up to 8 MiB each")
+    private List<Path> files = List.of();
+
+    @Option(names = "--check", description = "only show the plan")
+    private boolean check;
+
+    @Option(names = "--prune", description = "delete what the files do not list, in the sections that they have")
+    private boolean prune;
+
+    @Option(names = "--keep-secrets", description = "neither read nor change the secrets of existing users")
+    private boolean keepSecrets;
+
+    @Option(names = "--skip-users", description = "ignore the users in the files, for a cluster without access control")
+    private boolean skipUsers;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "how long to wait for a ring that is starting or has no leader (default: 45s)")
+    private Duration wait = Duration.ofMillis(MigrationContext.RETRY_TIMEOUT_MS);
+
+    @Option(names = "--schema", description = "print the JSON schema of the files instead")
+    private boolean schema;
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private RingConnection connection = new RingConnection();
+
+    private final Session session;
+
+    public ApplyCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (schema == !files.isEmpty()) {
+            throw CliException.usage("name the files to apply, or give only --schema");
+        }
+        if (schema) {
+            FileSchema.text().lines().forEach(session.output()::escapedLine);
+            return 0;
+        }
+        Declarations declared =
+                Declarations.read(files, skipUsers ? Set.of(Section.USERS) : Set.of(), session.environment());
+        requireNone(declared.errors());
+        declared.warnings().forEach(warning -> session.output().note("Warning: " + warning + "."));
+        Credentials user = session.cluster().credentials();
+        AdminKey key = connection.key(session.settings());
+        Plan.Choices choices = new Plan.Choices(
+                prune,
+                user == null ? null : user.accessKey(),
+                keepSecrets ? null : new SecretComparison(key == null ? null : new SecretCipher(key)));
+        return connection.run(session, context -> apply(context, () -> plan(context, declared, choices)));
+    }
+
+    private static Plan plan(MigrationContext context, Declarations declared, Plan.Choices choices) {
+        boolean withUsers = declared.scopes().stream().anyMatch(scope -> scope.section() == Section.USERS);
+        return new Plan(
+                declared,
+                RingSnapshot.readAll(context, BrokerTopology.ofRings(context, List.of()), withUsers),
+                choices);
+    }
+
+    private int apply(MigrationContext context, Supplier<Plan> planner) {
+        PlanReport report = context.retry(wait.toMillis(), () -> {
+            Plan plan = planner.get();
+            requireNone(plan.problems());
+            return new PlanReport(plan, new Risks(plan, context.progress()));
+        });
+        report.print(session.output());
+        requireNone(report.risks().problems());
+        List<Change> changes = report.plan().changes();
+        String count = TerminalText.count(report.size(), "change");
+        if (check || changes.isEmpty()) {
+            session.output()
+                    .done(
+                            changes.isEmpty() ? "The cluster matches the files." : "The files need " + count + ".",
+                            report.toFields().with("applied", false));
+            return changes.isEmpty() ? 0 : CliException.NOT_YET;
+        }
+        confirm(report.risks().toConfirm());
+        new PlanRunner(context, wait.toMillis()).run(changes);
+        verify(context.retry(wait.toMillis(), planner));
+        session.output()
+                .done(
+                        "Made " + count + ". The cluster matches the files.",
+                        report.toFields().with("applied", true));
+        return 0;
+    }
+
+    private void confirm(int risky) {
+        try {
+            if (risky > 0) {
+                confirmation.confirm(
+                        session,
+                        "The plan has " + TerminalText.count(risky, "object")
+                                + " to delete, or with a warning about stored messages. Apply it?");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Fails unless a new plan is empty. A ring may accept an attribute without storing it. */
+    private void verify(Plan again) {
+        List<String> left = Stream.concat(
+                        again.problems().stream(),
+                        again.changes().stream()
+                                .map(change -> "still to " + change.action() + ": " + change.key() + " in "
+                                        + change.ring().name() + " " + change.details()))
+                .toList();
+        if (!left.isEmpty()) {
+            left.stream().limit(MAX_PROBLEMS_SHOWN).forEach(session.output()::note);
+            throw new CliException(
+                    "the plan was carried out, but the cluster differs from the files;"
+                            + " remove attributes that its release does not store, or stop the clients and tools that change it");
+        }
+    }
+
+    private void requireNone(Collection<String> problems) {
+        if (!problems.isEmpty()) {
+            problems.stream().limit(MAX_PROBLEMS_SHOWN).forEach(session.output()::note);
+            throw new CliException(
+                    "nothing was changed; correct the " + (problems.size() == 1 ? "error" : "errors") + " above");
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.ringmq.cli.apply;
+
+import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.Key;
+import io.ringmq.cli.apply.file.RuleDefinition;
+import io.ringmq.cli.apply.file.SettingDefinition;
+import io.ringmq.cli.apply.file.UserDefinition;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.value.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One difference between the files and a ring.
+ *
+ * @param before null for a creation
+ * @param after null for a deletion. A user has a secret only if that is to be written
+ * @param requests the requests that make the change, in order
+ */
+record Change(
+        RingSnapshot ring,
+        Key key,
+        @Nullable Definition before,
+        @Nullable Definition after,
+        List<Command> requests) {
+
+    /**
+     * The order of the changes. Clients find a topic only when its groups and rights exist, no user has more rights in
+     * between than before or after, and the log gets shorter only when the topics have their own retentions.
+     */
+    enum Phase {
+        SETTINGS,
+        GROUPS,
+        NEW_USERS,
+        DENIALS,
+        REVOCATIONS,
+        RIGHTS,
+        USERS,
+        TOPICS,
+        QUOTAS,
+        LOWER_LIMITS,
+        DELETIONS
+    }
+
+    Phase phase() {
+        if (after == null && key.kind() != Key.Kind.SETTING) {
+            return before instanceof RuleDefinition rule && rule.allows() ? Phase.REVOCATIONS : Phase.DELETIONS;
+        }
+        return switch (key.kind()) {
+            case SETTING -> after == null || mayShortenLog() ? Phase.LOWER_LIMITS : Phase.SETTINGS;
+            case GROUP -> Phase.GROUPS;
+            case USER ->
+                before == null || (after instanceof UserDefinition user && user.isSuper())
+                        ? Phase.NEW_USERS
+                        : Phase.USERS;
+            case RULE -> after instanceof RuleDefinition rule && rule.allows() ? Phase.RIGHTS : Phase.DENIALS;
+            case TOPIC -> Phase.TOPICS;
+            case QUOTA -> Phase.QUOTAS;
+        };
+    }
+
+    /** Returns the value that a setting gets. The nodes' own value, to which a deletion returns, is not known. */
+    String newValue() {
+        return after instanceof SettingDefinition setting ? setting.value().toString() : "the nodes' own value";
+    }
+
+    boolean mayShortenLog() {
+        return key.kind() == Key.Kind.SETTING && Limits.mayShortenLog(key.name(), ring.setting(key.name()), newValue());
+    }
+
+    String action() {
+        if (key.kind() == Key.Kind.SETTING) {
+            return after == null ? "reset" : "change";
+        }
+        return before == null ? "create" : after == null ? "delete" : "change";
+    }
+
+    /** Returns the fields that change, such as {@code queues: 8 -> 16}. */
+    List<String> details() {
+        if (key.kind() == Key.Kind.SETTING) {
+            return List.of(ring.setting(key.name()) + (before == null ? " (of the nodes)" : "") + " -> " + newValue());
+        }
+        Map<String, Object> from = before == null ? Map.of() : before.fields();
+        Map<String, Object> to = after == null ? from : after.fields();
+        List<String> details = new ArrayList<>();
+        Stream.concat(to.keySet().stream(), from.keySet().stream()).distinct().forEach(field -> {
+            if (before == null || after == null) {
+                details.add(field + ": " + to.get(field));
+            } else if (!Objects.equals(from.get(field), to.get(field))) {
+                String absent = key.kind() == Key.Kind.RULE ? "(none)" : "(default)";
+                details.add(field + ": " + from.getOrDefault(field, absent) + " -> " + to.getOrDefault(field, absent));
+            }
+        });
+        if (before != null && after instanceof UserDefinition user && user.secret() != null) {
+            details.add("a new secret");
+        }
+        return details;
+    }
+}

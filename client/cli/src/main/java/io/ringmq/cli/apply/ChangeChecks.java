@@ -1,0 +1,187 @@
+package io.ringmq.cli.apply;
+
+import io.ringmq.cli.apply.file.Declarations.Declared;
+import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.Key;
+import io.ringmq.cli.apply.file.Section;
+import io.ringmq.cli.apply.file.TopicDefinition;
+import io.ringmq.cli.apply.file.UserDefinition;
+import io.ringmq.cli.migrate.decision.BrokerMetadata;
+import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.RingStage;
+import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.header.EpochFields;
+import io.ringmq.remoting.header.TableHeaders.DescribeHeader;
+import io.ringmq.remoting.header.TableHeaders.ListHeader;
+import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what one ring would refuse, before anything is changed. A refusal of one definition is an
+ * IllegalArgumentException.
+ */
+final class ChangeChecks {
+    private final RingSnapshot ring;
+    private final List<RingSnapshot> rings;
+    private final Map<Key, Declared> wanted;
+    private final @Nullable String self;
+
+    ChangeChecks(RingSnapshot ring, List<RingSnapshot> rings, Map<Key, Declared> wanted, @Nullable String self) {
+        this.ring = ring;
+        this.rings = rings;
+        this.wanted = wanted;
+        this.self = self;
+    }
+
+    private static void require(boolean condition, String refusal) {
+        if (!condition) {
+            throw new IllegalArgumentException(refusal);
+        }
+    }
+
+    /** Checks a definition, whether or not it differs from the ring's. */
+    void ofDeclared(Declared declared) {
+        Key key = declared.definition().key();
+        switch (key.kind()) {
+            case USER ->
+                require(
+                        ring.hasUsers(),
+                        "the cluster has no access control; set accessControl on all nodes, or add --skip-users");
+            case GROUP ->
+                require(
+                        !BrokerMetadata.isInternal(key.name()),
+                        "this group belongs to the brokers; choose another name");
+            case TOPIC -> {
+                require(
+                        ring.metadata().isUserTopic(key.name()),
+                        "this topic belongs to the brokers; choose another name");
+                if (declared.scope().section() == Section.TABLES) {
+                    rings.stream()
+                            .filter(other -> !other.name().equals(ring.name()))
+                            .forEach(other -> require(
+                                    other.topic(key.name()) == null,
+                                    "this cannot be changed in place: a table is in one ring, and " + other.name()
+                                            + " has this name; name that ring in 'rings', or choose another name"));
+                }
+            }
+            // An earlier release lists a limit of pulls only if it is overridden.
+            case SETTING ->
+                require(
+                        ring.settings().containsKey(key.name()) || key.name().startsWith("maxTransfer"),
+                        "the release of " + ring.name() + " lacks it; upgrade the nodes");
+            case RULE, QUOTA -> {}
+        }
+    }
+
+    /** Checks a change, and returns its request. */
+    Command request(@Nullable Definition before, Definition after) {
+        Command request = after.write(before);
+        switch (after.key().kind()) {
+            case QUOTA -> requireLevel4("a quota");
+            case USER ->
+                require(
+                        !after.key().name().equals(self),
+                        "this command runs as that user, and would lock itself out; use 'ringmq user change', or add"
+                                + " --keep-secrets if only the secret differs");
+            case TOPIC -> {
+                TopicDefinition topic = (TopicDefinition) after;
+                checkTopic((TopicDefinition) before, topic);
+                return before == null && topic.isCompacted() ? withVersions(request, topic) : request;
+            }
+            case SETTING, GROUP, RULE -> {}
+        }
+        return request;
+    }
+
+    private void requireLevel4(String subject) {
+        require(
+                ring.metadata().settings().containsKey(RingStage.KEY),
+                subject + " needs feature level 4; upgrade all nodes, and run 'ringmq admin finalize'");
+    }
+
+    private void checkTopic(@Nullable TopicDefinition before, TopicDefinition after) {
+        require(
+                before == null || !isMoving(before.config()),
+                "it is being moved; finish 'ringmq migrate' or 'ringmq cluster spread' first, or use 'ringmq topic change'");
+        long retentionMs = after.retentionMs();
+        if (retentionMs != TopicRetention.NONE && (before == null || before.retentionMs() != retentionMs)) {
+            requireLevel4("a retention");
+            boolean hasStore = Stream.of("archiveUrl", "backupUrl")
+                    .anyMatch(key -> ring.setting(key).contains(":"));
+            require(
+                    hasStore || retentionMs <= ring.logRetentionMs(wanted),
+                    "its retention is longer than that of the ring, so it needs an object store or a shared directory;"
+                            + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime");
+        }
+    }
+
+    /** Returns whether a move has closed a topic in this ring. Opening it would break the order of its keys. */
+    private static boolean isMoving(TopicConfig topic) {
+        Set<String> attributes = topic.attributes().keySet();
+        return attributes.contains(TopicConfig.PAUSED_SENDS)
+                || attributes.contains(TopicConfig.LATE_SENDS)
+                || (!Permissions.isWritable(topic.perm())
+                        && attributes.stream().anyMatch(name -> name.startsWith("migration.")));
+    }
+
+    /** Makes the versions of a new table start above those of all earlier tables with its name. */
+    private Command withVersions(Command creation, TopicDefinition topic) {
+        Command tables = ring.nodes()
+                .master()
+                .invoke(
+                        Command.request(RequestCode.LIST_TABLES, new ListHeader("", 1)),
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        require(
+                tables.code() == ResponseCode.SUCCESS,
+                "compaction needs feature level 3; upgrade all nodes, and run 'ringmq admin finalize'");
+        if (!TopicRules.isTable(topic.config())) {
+            return creation;
+        }
+        Command query = Command.request(
+                RequestCode.DESCRIBE_TABLE, new DescribeHeader(topic.key().name()));
+        return EpochFields.withLastVersion(
+                creation,
+                rings.stream()
+                        .map(each -> each.nodes()
+                                .master()
+                                .invoke(
+                                        query,
+                                        ResponseCode.TOPIC_NOT_EXIST,
+                                        ResponseCode.INVALID_PARAMETER,
+                                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED))
+                        .mapToLong(EpochFields::lastVersion)
+                        .max()
+                        .orElse(0));
+    }
+
+    /** Returns why the changes of this ring cannot be made together. */
+    Optional<String> ofRing(List<Change> all) {
+        List<Change> changes = all.stream()
+                .filter(change -> change.ring().name().equals(ring.name()))
+                .toList();
+        if (!changes.isEmpty() && RingStage.of(ring.metadata().settings()) != RingStage.OPEN) {
+            return Optional.of(ring.name() + " is being retired; finish 'ringmq cluster retire-ring' first");
+        }
+        Map<Key, @Nullable Definition> after = new HashMap<>(ring.definitions());
+        changes.forEach(change -> after.put(change.key(), change.after()));
+        return hasSuperUser(ring.definitions().values()) && !hasSuperUser(after.values())
+                ? Optional.of(ring.name() + " would have no super user; keep one in the files")
+                : Optional.empty();
+    }
+
+    private static boolean hasSuperUser(Collection<? extends @Nullable Definition> definitions) {
+        return definitions.stream()
+                .anyMatch(each -> each instanceof UserDefinition user && user.isSuper() && user.isEnabled());
+    }
+}

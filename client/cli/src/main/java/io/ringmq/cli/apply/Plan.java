@@ -1,0 +1,165 @@
+package io.ringmq.cli.apply;
+
+import io.ringmq.cli.apply.file.Declarations;
+import io.ringmq.cli.apply.file.Declarations.Declared;
+import io.ringmq.cli.apply.file.Declarations.Scope;
+import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.Key;
+import io.ringmq.cli.apply.file.QuotaDefinition;
+import io.ringmq.cli.apply.file.Section;
+import io.ringmq.cli.apply.file.TopicDefinition;
+import io.ringmq.cli.apply.file.UserDefinition;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The differences between files and rings, and the reasons why some of them cannot be removed. */
+final class Plan {
+    private final List<RingSnapshot> rings;
+    private final Choices choices;
+    private final Set<String> tables;
+    private final Map<String, Map<Key, Declared>> wanted = new HashMap<>();
+    private final List<Change> changes = new ArrayList<>();
+    private final Set<Key> unlisted = new TreeSet<>();
+    private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<Map.Entry<String, Key>> deleted = new HashSet<>();
+    private final Set<String> declaredTables = new HashSet<>();
+
+    /**
+     * How a command compares.
+     *
+     * @param self the user as whom the command runs; null for none
+     * @param secrets null to leave the secrets of existing users alone
+     */
+    record Choices(
+            boolean prunes, @Nullable String self, @Nullable SecretComparison secrets) {}
+
+    Plan(Declarations files, List<RingSnapshot> rings, Choices choices) {
+        this.rings = rings;
+        this.choices = choices;
+        tables = RingSnapshot.tables(rings);
+        rings.forEach(ring -> wanted.put(ring.name(), new TreeMap<>()));
+        files.scopes().forEach(this::checkRings);
+        files.all().forEach(this::place);
+        for (RingSnapshot ring : rings) {
+            ChangeChecks checks = new ChangeChecks(ring, rings, wanted(ring), choices.self);
+            wanted(ring).values().forEach(declared -> compare(ring, declared, checks));
+            findUnlisted(ring, files.scopes());
+            checks.ofRing(changes).ifPresent(problems::add);
+        }
+        changes.sort(Comparator.comparing(Change::key));
+    }
+
+    List<RingSnapshot> rings() {
+        return rings;
+    }
+
+    /** Returns the changes, sorted by key and ring. */
+    List<Change> changes() {
+        return changes;
+    }
+
+    /** Returns what the rings have in the files' sections, and keep although the files do not list it. */
+    Set<Key> unlisted() {
+        return unlisted;
+    }
+
+    /** Returns why the plan cannot be carried out, if it cannot. */
+    Set<String> problems() {
+        return problems;
+    }
+
+    Map<Key, Declared> wanted(RingSnapshot ring) {
+        return Objects.requireNonNull(wanted.get(ring.name()));
+    }
+
+    /** Returns the settings that a topic has in a ring after the plan, or null if it is not there. */
+    @Nullable
+    TopicConfig topicAfter(RingSnapshot ring, Key topic) {
+        Declared declared = wanted(ring).get(topic);
+        if (declared != null) {
+            return ((TopicDefinition) declared.definition()).config();
+        }
+        return deleted.contains(Map.entry(ring.name(), topic)) ? null : ring.topic(topic.name());
+    }
+
+    boolean isTable(Key key) {
+        return key.kind() == Key.Kind.TOPIC && (tables.contains(key.name()) || declaredTables.contains(key.name()));
+    }
+
+    private void checkRings(Scope scope) {
+        scope.rings().stream()
+                .filter(ring -> !wanted.containsKey(ring))
+                .forEach(ring -> problems.add(scope.place() + ": there is no ring '" + ring + "'; the rings are "
+                        + String.join(", ", new TreeSet<>(wanted.keySet()))));
+    }
+
+    /** Assigns a definition to its rings. A table for which no ring is named stays where it is, or goes to the first. */
+    private void place(Declared declared) {
+        Definition definition = declared.definition();
+        Stream<RingSnapshot> chosen =
+                rings.stream().filter(ring -> declared.scope().covers(ring.name()));
+        if (declared.scope().section() == Section.TABLES) {
+            String table = definition.owner().name();
+            declaredTables.add(table);
+            chosen = chosen.sorted(Comparator.comparing(ring -> ring.topic(table) == null))
+                    .limit(1);
+        }
+        chosen.forEach(ring -> wanted(ring).put(definition.key(), declared));
+    }
+
+    private void compare(RingSnapshot ring, Declared declared, ChangeChecks checks) {
+        Definition after = declared.definition();
+        Definition before = ring.definitions().get(after.key());
+        try {
+            checks.ofDeclared(declared);
+            boolean setsSecret = false;
+            if (after instanceof UserDefinition user && before instanceof UserDefinition old) {
+                setsSecret = choices.secrets != null && choices.secrets.differs(ring, old, user);
+                after = setsSecret ? user : user.withoutSecret();
+            }
+            boolean isNoQuota =
+                    after instanceof QuotaDefinition && after.fields().isEmpty();
+            if (before == null ? !isNoQuota : setsSecret || !before.fields().equals(after.fields())) {
+                changes.add(new Change(ring, after.key(), before, after, List.of(checks.request(before, after))));
+            }
+        } catch (IllegalArgumentException e) {
+            problems.add(declared.place() + ": " + after.key() + ": " + e.getMessage());
+        }
+    }
+
+    private void findUnlisted(RingSnapshot ring, List<Scope> scopes) {
+        Set<Section> sections = scopes.stream()
+                .filter(scope -> scope.covers(ring.name()))
+                .map(Scope::section)
+                .collect(Collectors.toSet());
+        ring.definitions().forEach((key, before) -> {
+            boolean isOwner = before.owner().equals(key);
+            boolean isInScope = isOwner
+                    ? sections.contains(Section.of(key, tables))
+                    : wanted(ring).containsKey(before.owner());
+            boolean isSelf = key.kind() == Key.Kind.USER && key.name().equals(choices.self);
+            if (!isInScope || isSelf || wanted(ring).containsKey(key)) {
+                return;
+            }
+            if (choices.prunes) {
+                changes.add(new Change(ring, key, before, null, before.delete()));
+                deleted.add(Map.entry(ring.name(), key));
+            } else {
+                unlisted.add(key);
+            }
+        });
+    }
+}

@@ -1,0 +1,113 @@
+package io.ringmq.cli.apply.file;
+
+import io.ringmq.cli.session.Environment;
+import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.body.AccessBodies.UserBody;
+import io.ringmq.remoting.cluster.UserRules;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.settings.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user without its rules.
+ *
+ * @param secret supplies the secret that a file names, or the sealed secrets that a ring has listed; null for none. It
+ *     throws an IllegalArgumentException if there is no valid secret in that place
+ */
+public record UserDefinition(
+        String name,
+        boolean isSuper,
+        boolean isEnabled,
+        @Nullable Supplier<String> secret) implements Definition {
+    public static UserDefinition of(UserBody user) {
+        String listed = user.password();
+        return new UserDefinition(
+                String.valueOf(user.username()),
+                UserRules.isSuper(user),
+                UserRules.isEnabled(user),
+                listed == null ? null : () -> listed);
+    }
+
+    static UserDefinition parse(String name, YamlValue user, Environment environment) {
+        Optional<YamlValue> variable = user.get("secretVariable");
+        Optional<YamlValue> file = user.get("secretFile");
+        if (variable.isPresent() && file.isPresent()) {
+            throw user.error("give either secretVariable or secretFile");
+        }
+        variable.or(() -> file).ifPresent(YamlValue::text);
+        Supplier<String> secret = variable.<Supplier<String>>map(value -> () -> fromVariable(value.text(), environment))
+                .or(() -> file.map(value -> () -> fromFile(
+                        name, environment.directory().resolve(value.file()).resolveSibling(value.text()))))
+                .orElse(null);
+        return user.check(() -> {
+            UserBody.requireName(name);
+            return new UserDefinition(name, user.flag("super", false), user.flag("enabled", true), secret);
+        });
+    }
+
+    private static String fromVariable(String variable, Environment environment) {
+        String secret = environment.variables().get(variable);
+        if (secret == null) {
+            // Any other text may be a secret that was written in the place of the name.
+            String shown = variable.matches("[A-Z][A-Z0-9]*_[A-Z0-9_]+") ? variable + " " : "";
+            throw new IllegalArgumentException("the variable " + shown
+                    + "is not set; set it to the secret, or add --keep-secrets if the user exists");
+        }
+        return UserRules.password(secret.replaceFirst("\\R\\z", ""), false);
+    }
+
+    /** Reads a credentials file, or a file whose only line is the secret. */
+    private static String fromFile(String user, Path file) {
+        try {
+            List<String> lines = TextFile.readSecret(file, "secret file")
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            Credentials credentials = lines.size() == 1 ? Credentials.of(user, lines.get(0)) : Credentials.read(file);
+            if (!credentials.accessKey().equals(user)) {
+                throw new IllegalArgumentException(
+                        file + " is the file of user " + credentials.accessKey() + ", not of " + user);
+            }
+            return UserRules.password(credentials.secretKey(), false);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    public UserDefinition withoutSecret() {
+        return new UserDefinition(name, isSuper, isEnabled, null);
+    }
+
+    @Override
+    public Key key() {
+        return new Key(Key.Kind.USER, name);
+    }
+
+    @Override
+    public Map<String, Object> fields() {
+        return new FieldMap()
+                .with("super", isSuper, false)
+                .with("enabled", isEnabled, true)
+                .toMap();
+    }
+
+    @Override
+    public Command write(@Nullable Definition before) {
+        if (before == null && secret == null) {
+            throw new IllegalArgumentException("a new user needs a secret; add secretVariable or secretFile");
+        }
+        UserBody settings = UserRules.settings(name, secret == null ? null : secret.get(), isSuper, isEnabled);
+        return before == null ? UserRules.create(settings) : UserRules.change(settings);
+    }
+
+    @Override
+    public List<Command> delete() {
+        return List.of(UserRules.delete(name));
+    }
+}
