@@ -1,9 +1,11 @@
 package io.ringmq.cli.apply;
 
 import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.GroupDefinition;
 import io.ringmq.cli.apply.file.Key;
 import io.ringmq.cli.apply.file.RuleDefinition;
 import io.ringmq.cli.apply.file.SettingDefinition;
+import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.apply.file.UserDefinition;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.value.Limits;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param before null for a creation
  * @param after null for a deletion. A user has a secret only if that is to be written
- * @param requests the requests that make the change, in order
+ * @param requests the requests that make the change, in order; none if it is an item of a list request
  */
 record Change(
         RingSnapshot ring,
@@ -44,6 +46,13 @@ record Change(
         QUOTAS,
         LOWER_LIMITS,
         DELETIONS
+    }
+
+    /** Returns a creation or a change. Groups and new ordinary topics are written in lists, which is much faster. */
+    static Change of(RingSnapshot ring, @Nullable Definition before, Definition after, Command request) {
+        boolean fitsList = after instanceof GroupDefinition
+                || (before == null && after instanceof TopicDefinition topic && !topic.isCompacted());
+        return new Change(ring, after.key(), before, after, fitsList ? List.of() : List.of(request));
     }
 
     Phase phase() {

@@ -133,7 +133,7 @@ final class Plan {
             boolean isNoQuota =
                     after instanceof QuotaDefinition && after.fields().isEmpty();
             if (before == null ? !isNoQuota : setsSecret || !before.fields().equals(after.fields())) {
-                changes.add(new Change(ring, after.key(), before, after, List.of(checks.request(before, after))));
+                changes.add(Change.of(ring, before, after, checks.request(before, after)));
             }
         } catch (IllegalArgumentException e) {
             problems.add(declared.place() + ": " + after.key() + ": " + e.getMessage());

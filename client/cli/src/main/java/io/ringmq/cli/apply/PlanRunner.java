@@ -51,7 +51,8 @@ final class PlanRunner {
     }
 
     private void run(Change.Phase phase, String ring, List<Change> changes) {
-        Map<Boolean, List<Change>> byList = changes.stream().collect(Collectors.partitioningBy(PlanRunner::fitsList));
+        Map<Boolean, List<Change>> byList = changes.stream()
+                .collect(Collectors.partitioningBy(change -> change.requests().isEmpty()));
         for (List<Change> part : BrokerNodes.partition(Objects.requireNonNull(byList.get(true)), BATCH)) {
             send(ring, List.of(new Step(part, List.of(listRequest(phase, part)))));
         }
@@ -67,11 +68,6 @@ final class PlanRunner {
                             .map(change -> new Step(List.of(change), change.requests()))
                             .toList());
         }
-    }
-
-    private static boolean fitsList(Change change) {
-        return change.after() instanceof GroupDefinition
-                || (change.before() == null && change.after() instanceof TopicDefinition topic && !topic.isCompacted());
     }
 
     private static Command listRequest(Change.Phase phase, List<Change> changes) {

@@ -3,6 +3,7 @@ package io.ringmq.cli.apply;
 import io.ringmq.cli.apply.file.GroupDefinition;
 import io.ringmq.cli.apply.file.Key;
 import io.ringmq.cli.apply.file.TopicDefinition;
+import io.ringmq.cli.migrate.step.BrokerNodes;
 import io.ringmq.cli.terminal.Losses;
 import io.ringmq.client.admin.Backlog;
 import io.ringmq.client.admin.BacklogReport;
@@ -10,27 +11,38 @@ import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
+import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.value.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a plan does to messages: the backlogs that it drops or endangers, and the keys that it moves. */
 final class Risks {
+    private static final int WINDOW = 32;
+
     private final Plan plan;
+    private final Map<String, Optional<Map<String, List<BacklogBody>>>> backlogs = new HashMap<>();
+    private final Map<String, List<LossQuery>> lossQueries = new HashMap<>();
     private final Map<String, List<BacklogBody>> lost = new TreeMap<>();
     private final Map<String, List<BacklogBody>> atRisk = new TreeMap<>();
     private final Set<String> unknownRings = new TreeSet<>();
@@ -39,12 +51,14 @@ final class Risks {
     private final Set<String> problems = new LinkedHashSet<>();
     private final Set<Key> toConfirm = new HashSet<>();
 
+    /** A query for what a change drops. */
+    private record LossQuery(Change change, ListBacklogsHeader header) {}
+
     /** Queries the rings. Creations of new objects need no request. */
     Risks(Plan plan, Consumer<Supplier<String>> progress) {
         this.plan = plan;
         Set<Key> topics = new HashSet<>();
         for (Change change : plan.changes()) {
-            progress.accept(() -> "checking the " + change.key());
             if (change.after() == null) {
                 toConfirm.add(change.key());
             }
@@ -53,12 +67,13 @@ final class Risks {
             } else if (change.before() instanceof TopicDefinition before) {
                 checkTopic(change, before);
             } else if (change.before() instanceof GroupDefinition && change.after() == null) {
-                loses(change, BacklogRules.ofGroup(change.key().name(), true));
+                BacklogRules.ofGroup(change.key().name(), true).forEach(query -> mayLose(change, query));
             }
             if (change.key().kind() == Key.Kind.TOPIC && topics.add(change.key())) {
                 checkKeys(change.key());
             }
         }
+        plan.rings().forEach(ring -> findLosses(ring, progress));
     }
 
     Losses losses() {
@@ -94,35 +109,84 @@ final class Risks {
         }
     }
 
-    private static BacklogRules.Listing list(RingSnapshot ring, List<ListBacklogsHeader> queries) {
-        return BacklogRules.read(
-                queries, request -> ring.nodes().master().invoke(request, ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
+    private static Command invoke(RingSnapshot ring, Command request) {
+        return ring.nodes().master().invoke(request, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
     }
 
-    private static boolean hasMessages(BacklogRules.Listing listing) {
-        return !listing.isComplete() || listing.rows().stream().anyMatch(row -> row.messages() > 0);
+    /** Returns a ring's backlogs by topic, or empty if it does not tell all. They are read once, on first use. */
+    private Optional<Map<String, List<BacklogBody>>> backlogs(RingSnapshot ring) {
+        return backlogs.computeIfAbsent(
+                ring.name(),
+                name -> Optional.of(BacklogRules.read(List.of(BacklogRules.ALL), request -> invoke(ring, request)))
+                        .filter(BacklogRules.Listing::isComplete)
+                        .map(listing -> listing.rows().stream().collect(Collectors.groupingBy(BacklogBody::topic))));
+    }
+
+    private boolean mayHaveMessages(RingSnapshot ring, String topic) {
+        return backlogs(ring)
+                .map(all -> hasMessages(all.getOrDefault(topic, List.of())))
+                .orElse(true);
+    }
+
+    private static boolean hasMessages(List<BacklogBody> rows) {
+        return rows.stream().anyMatch(row -> row.messages() > 0);
+    }
+
+    /** Records the backlogs of some topics as endangered, and returns whether there may be any. */
+    private boolean endangers(RingSnapshot ring, Function<Map<String, List<BacklogBody>>, List<BacklogBody>> choice) {
+        Optional<List<BacklogBody>> rows = backlogs(ring).map(choice);
+        rows.ifPresentOrElse(
+                atRisk.computeIfAbsent(ring.name(), any -> new ArrayList<>())::addAll,
+                () -> unknownRings.add(ring.name()));
+        return rows.map(Risks::hasMessages).orElse(true);
+    }
+
+    private void mayLose(Change change, ListBacklogsHeader query) {
+        lossQueries
+                .computeIfAbsent(change.ring().name(), any -> new ArrayList<>())
+                .add(new LossQuery(change, query));
+    }
+
+    /** Requests the first pages of the queries side by side. Few have a second page. */
+    private void findLosses(RingSnapshot ring, Consumer<Supplier<String>> progress) {
+        for (List<LossQuery> part : BrokerNodes.partition(lossQueries.getOrDefault(ring.name(), List.of()), WINDOW)) {
+            progress.accept(
+                    () -> "looking for the backlogs of " + part.get(0).change.key() + " in " + ring.name());
+            ring.nodes()
+                    .master()
+                    .invokeEach(
+                            part,
+                            query -> ListPages.after(
+                                    Command.request(RequestCode.LIST_BACKLOGS, query.header), ListPages.START),
+                            (query, firstPage) -> {
+                                Iterator<Command> first = List.of(firstPage).iterator();
+                                addLoss(
+                                        query.change,
+                                        BacklogRules.read(
+                                                List.of(query.header),
+                                                request -> first.hasNext() ? first.next() : invoke(ring, request)));
+                            },
+                            ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        }
     }
 
     /** Records what a change drops. A backlog that the ring cannot name is not dropped at all. */
-    private BacklogRules.Listing loses(Change change, List<ListBacklogsHeader> queries) {
-        BacklogRules.Listing listing = list(change.ring(), queries);
+    private void addLoss(Change change, BacklogRules.Listing listing) {
+        Key key = change.key();
         lost.computeIfAbsent(change.ring().name(), any -> new ArrayList<>()).addAll(listing.rows());
         if (!listing.isComplete()) {
-            problems.add(
-                    change.key() + ": " + change.ring().name() + " cannot name the backlogs that would be lost, as it"
-                            + " runs an earlier release or has too many timed messages to search; upgrade it, or use 'ringmq "
-                            + change.key().kind().label() + " " + change.action() + "'");
+            problems.add(key + ": " + change.ring().name() + " cannot name the backlogs that would be lost, as it"
+                    + " runs an earlier release or has too many timed messages to search; upgrade it, or use 'ringmq "
+                    + key.kind().label() + " " + change.action() + "'");
         }
-        return listing;
-    }
-
-    private boolean endangers(RingSnapshot ring, ListBacklogsHeader query) {
-        BacklogRules.Listing listing = list(ring, List.of(query));
-        atRisk.computeIfAbsent(ring.name(), any -> new ArrayList<>()).addAll(listing.rows());
-        if (!listing.isComplete()) {
-            unknownRings.add(ring.name());
+        if (hasMessages(listing.rows())) {
+            warn(key, "drops messages", true);
         }
-        return hasMessages(listing);
+        if (change.after() == null && key.kind() == Key.Kind.TOPIC) {
+            listing.rows().stream()
+                    .filter(row -> row.isTopicRow() && row.topic().equals(key.name()) && row.messages() > 0)
+                    .forEach(row -> retained.merge(key.name(), row.messages(), Long::sum));
+        }
     }
 
     private void checkSetting(Change change) {
@@ -132,11 +196,21 @@ final class Risks {
             return;
         }
         if (change.mayShortenLog()) {
-            warn(change.key(), "may delete old messages", endangers(ring, BacklogRules.ALL));
+            warn(
+                    change.key(),
+                    "may delete old messages",
+                    endangers(
+                            ring,
+                            all -> all.values().stream().flatMap(List::stream).toList()));
         }
         Limits.raisedLogRetention(key, ring.setting(key), change.newValue())
-                .filter(period -> endangers(ring, BacklogRules.ofLogRetention(period.toMillis())))
-                .ifPresent(period -> warn(change.key(), "ends the archiving of topics", true));
+                .filter(period -> endangers(
+                        ring,
+                        all -> BacklogRules.read(
+                                        List.of(BacklogRules.ofLogRetention(period.toMillis())),
+                                        request -> invoke(ring, request))
+                                .rows()))
+                .ifPresent(period -> warn(change.key(), "may end the archiving of topics", true));
         if (key.equals(LiveKeys.GROUP_EXPIRY_SEC.name()) && !ring.setting(key).equals(change.newValue())) {
             warn(change.key(), "may expire idle groups", true);
         }
@@ -145,9 +219,7 @@ final class Risks {
     private void checkTopic(Change change, TopicDefinition before) {
         String topic = change.key().name();
         if (!(change.after() instanceof TopicDefinition after)) {
-            loses(change, List.of(BacklogRules.ofTopic(topic))).rows().stream()
-                    .filter(row -> row.isTopicRow() && row.topic().equals(topic) && row.messages() > 0)
-                    .forEach(row -> retained.merge(topic, row.messages(), Long::sum));
+            mayLose(change, BacklogRules.ofTopic(topic));
             return;
         }
         long logMs = change.ring().logRetentionMs(Map.of());
@@ -158,12 +230,11 @@ final class Risks {
             warn(
                     change.key(),
                     "may keep messages for less time",
-                    endangers(change.ring(), BacklogRules.ofTopic(topic)));
+                    endangers(change.ring(), all -> all.getOrDefault(topic, List.of())));
         }
         if (shortens || after.config().readQueueNums() < before.config().readQueueNums()) {
             BacklogRules.ofChange(before.config(), after.appliedTo(before.config()))
-                    .filter(query -> hasMessages(loses(change, List.of(query))))
-                    .ifPresent(query -> warn(change.key(), "drops messages", true));
+                    .ifPresent(query -> mayLose(change, query));
         }
     }
 
@@ -185,7 +256,7 @@ final class Risks {
         }
         boolean hasMessages = plan.rings().stream()
                 .filter(ring -> ring.topic(key.name()) != null)
-                .anyMatch(ring -> hasMessages(list(ring, List.of(BacklogRules.ofTopic(key.name())))));
+                .anyMatch(ring -> mayHaveMessages(ring, key.name()));
         if (isCompacted && isExtended && hasMessages) {
             problems.add(key + ": this cannot be changed in place: it is compacted, and rings do not know each other's"
                     + " keys; name its present rings in 'rings'");

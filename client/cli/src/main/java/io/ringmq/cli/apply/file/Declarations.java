@@ -2,6 +2,7 @@ package io.ringmq.cli.apply.file;
 
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Environment;
+import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.remoting.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,11 +19,14 @@ import java.util.stream.Stream;
 public final class Declarations {
     private static final int MAX_ERRORS = 20;
 
+    /** The most definitions in all files together. A plan for them must fit into the heap. */
+    private static final int MAX_OBJECTS = 100_000;
+
     private final Environment environment;
     private final Map<Key, List<Declared>> byKey = new TreeMap<>();
     private final List<Scope> scopes = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
-    private final Map<String, String> unknownAttributes = new TreeMap<>();
+    private final Map<String, String> warnings = new TreeMap<>();
 
     /**
      * A section of a document.
@@ -59,6 +63,9 @@ public final class Declarations {
             }
             documents.forEach(document -> all.attempt(() -> all.addDocument(document.as("document"))));
         }
+        all.scopes.stream()
+                .filter(scope -> skipped.contains(scope.section))
+                .forEach(scope -> all.warnings.putIfAbsent("the " + scope.section.key() + " are skipped", scope.place));
         all.scopes.removeIf(scope -> skipped.contains(scope.section));
         all.byKey.values().forEach(list -> list.removeIf(declared -> skipped.contains(declared.scope.section)));
         return all;
@@ -78,17 +85,14 @@ public final class Declarations {
         return errors;
     }
 
-    /** Returns a warning for each attribute without effect. Rings store any attribute, so a typo would look like success. */
+    /** Returns the skipped sections and the attributes without effect, each with its first place. */
     public Stream<String> warnings() {
-        return unknownAttributes.entrySet().stream()
-                .limit(MAX_ERRORS)
-                .map(first ->
-                        first.getValue() + ": the attribute " + YamlValue.quote(first.getKey()) + " has no effect");
+        return warnings.entrySet().stream().limit(MAX_ERRORS).map(first -> first.getValue() + ": " + first.getKey());
     }
 
     private void attempt(Runnable parser) {
         try {
-            if (errors.size() < MAX_ERRORS) {
+            if (errors.size() < MAX_ERRORS && byKey.size() <= MAX_OBJECTS) {
                 parser.run();
             }
         } catch (CliException e) {
@@ -130,7 +134,9 @@ public final class Declarations {
         }
         add(definition, scope, value);
         if (definition instanceof TopicDefinition topic) {
-            topic.unknownAttributes().forEach(attribute -> unknownAttributes.putIfAbsent(attribute, value.place()));
+            topic.unknownAttributes()
+                    .forEach(attribute -> warnings.putIfAbsent(
+                            "the attribute " + YamlValue.quote(attribute) + " has no effect", value.place()));
         }
         if (scope.section != Section.SETTINGS) {
             value.get("quota")
@@ -143,6 +149,10 @@ public final class Declarations {
 
     private void add(Definition definition, Scope scope, YamlValue value) {
         List<Declared> same = byKey.computeIfAbsent(definition.key(), key -> new ArrayList<>(1));
+        if (byKey.size() > MAX_OBJECTS) {
+            throw value.error("the files have more than " + TerminalText.count(MAX_OBJECTS, "object")
+                    + "; apply fewer at a time");
+        }
         for (Declared other : same) {
             boolean hasTable = scope.section == Section.TABLES || other.scope.section == Section.TABLES;
             if (hasTable || scope.rings.isEmpty() || scope.rings.stream().anyMatch(other.scope::covers)) {
