@@ -150,7 +150,7 @@ public final class BrokerMain implements Callable<Integer> {
     /** The work of the main thread while the node runs. */
     interface Reporter {
         /** Reports on the node until the latch is released. */
-        void report(BrokerProcess broker, CountDownLatch stopping) throws InterruptedException;
+        void report(BrokerProcess broker, CountDownLatch stopping) throws IOException, InterruptedException;
     }
 
     /** Runs the start, and converts a startup failure into a message for the operator and an exit code. */
@@ -268,7 +268,12 @@ public final class BrokerMain implements Callable<Integer> {
                             Runtime.getRuntime().halt(exitCode.get());
                         },
                         "broker-stop"));
-        reporter.report(broker, stopping);
+        try {
+            reporter.report(broker, stopping);
+        } catch (IOException e) {
+            System.err.println("broker: " + e.getMessage());
+            exitCode.set(EXIT_BAD_CONFIGURATION);
+        }
         return exitCode.get();
     }
 

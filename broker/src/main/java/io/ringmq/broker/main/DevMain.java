@@ -14,8 +14,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -61,6 +63,12 @@ public final class DevMain implements Callable<Integer> {
             description = "a setting of docs/reference/configuration.md; may be repeated")
     private Map<String, String> settings = new LinkedHashMap<>();
 
+    @Option(
+            names = "--apply",
+            paramLabel = "FILE",
+            description = "run 'ringmq apply' with this file once the node is ready; may be repeated")
+    private List<String> files = new ArrayList<>();
+
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT);
@@ -100,11 +108,21 @@ public final class DevMain implements Callable<Integer> {
                 config,
                 (broker, stopping) -> {
                     if (awaitReady(broker, config.node().self(), stopping)) {
+                        if (!files.isEmpty()) {
+                            apply(node.applyCommand(files, config, System.getenv()));
+                        }
                         System.out.println(welcome);
                         stopping.await();
                     }
                 },
                 () -> discard(node.directory()));
+    }
+
+    /** Runs the command line as a process of its own, because a broker does not contain it. */
+    private static void apply(ProcessBuilder command) throws IOException, InterruptedException {
+        if (command.inheritIO().start().waitFor() != 0) {
+            throw new IOException("the files of --apply were not applied, so the node stops");
+        }
     }
 
     private static boolean isFree(int port) {

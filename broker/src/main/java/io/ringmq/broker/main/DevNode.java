@@ -1,16 +1,21 @@
 package io.ringmq.broker.main;
 
 import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.server.access.AccessSettings;
 import io.ringmq.server.profile.ConnectionSettings;
+import io.ringmq.server.profile.ProfileKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,6 +163,30 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
                 + "  " + command + " topic create orders" + option + "\n"
                 + "  echo hello | " + command + " produce orders" + option + "\n"
                 + "  " + command + " consume orders --from first --count 1" + option + "\n";
+    }
+
+    /**
+     * Returns the command that applies files to this node. It gets none of the user's profiles and connection settings,
+     * which may be those of another cluster.
+     */
+    ProcessBuilder applyCommand(List<String> files, BrokerConfig config, Map<String, String> variables) {
+        List<String> words = new ArrayList<>(
+                List.of(variables.getOrDefault("RINGMQ_COMMAND", "ringmq"), "apply", "-n", nameserver()));
+        config.adminKeyFile().ifPresent(key -> words.add("--key-file=" + key));
+        if (config.security().access().mode() == AccessSettings.Mode.DISABLED) {
+            words.add("--skip-users");
+        }
+        words.add("--");
+        words.addAll(files);
+        ProcessBuilder command = new ProcessBuilder(words)
+                .directory(Path.of(variables.getOrDefault("RINGMQ_WORKING_DIR", ""))
+                        .toAbsolutePath()
+                        .toFile());
+        Map<String, String> environment = command.environment();
+        environment.remove("RINGMQ_PROFILE");
+        Stream.of(ProfileKey.values()).flatMap(key -> key.variables().stream()).forEach(environment::remove);
+        environment.put("RINGMQ_CONFIG_DIR", directory.resolve("no-profiles").toString());
+        return command;
     }
 
     private boolean isFoundWithoutOption(Map<String, String> variables) {

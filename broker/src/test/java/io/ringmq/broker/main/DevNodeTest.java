@@ -48,6 +48,28 @@ class DevNodeTest {
     }
 
     @Test
+    void filesAreAppliedToThisNodeWhateverTheProfileSays() throws IOException {
+        DevNode node = new DevNode(directory, true, 20_000);
+        Path key = directory.resolve("key");
+        ProcessBuilder apply = node.applyCommand(
+                List.of("a.yaml"), node.config(key, Map.of()), Map.of("RINGMQ_WORKING_DIR", directory.toString()));
+        assertEquals(
+                List.of(
+                        "ringmq",
+                        "apply",
+                        "-n",
+                        "127.0.0.1:20000",
+                        "--key-file=" + key,
+                        "--skip-users",
+                        "--",
+                        "a.yaml"),
+                apply.command());
+        assertEquals(directory.toFile(), apply.directory());
+        assertEquals(
+                directory.resolve("no-profiles").toString(), apply.environment().get("RINGMQ_CONFIG_DIR"));
+    }
+
+    @Test
     void thePortsThatItSuggestsAreAllFree() {
         assertEquals(19_876, DevNode.freePort(port -> true));
         assertEquals(19_896, DevNode.freePort(port -> port != 19_876 && port != 19_891));
