@@ -76,6 +76,17 @@ tls:
   # Further host names and IPv4 addresses for the certificate.
   extraNames: []
 
+# Topics, groups, users and more, which a job applies after each install and upgrade: docs/how-to/apply.md.
+apply:
+  # The text of a file for 'ringmq apply', as with --set-file apply.file=cluster.yaml.
+  file: ""
+  # A Secret with the users' secrets. The file names its keys with secretVariable or secretFile.
+  existingSecret: ""
+  # Whether to delete what the file does not list.
+  prune: false
+  # The revision of the release whose plan may delete objects, drop messages or move keys.
+  confirm: 0
+
 # Clients outside of Kubernetes.
 external:
   # none, LoadBalancer or NodePort.

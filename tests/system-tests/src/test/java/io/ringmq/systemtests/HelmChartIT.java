@@ -103,6 +103,26 @@ class HelmChartIT {
     }
 
     @Test
+    void aFileIsAppliedAndConfirmedOnlyInTheNamedRevision() throws IOException {
+        String values = "apply.file=topics:,apply.existingSecret=users,apply.confirm=";
+        Map<String, JsonNode> objects = render(values + 2);
+        assertEquals("dG9waWNzOg==", text(objects, "ConfigMap/mq-ringmq-apply", "/binaryData/cluster.yaml"));
+        assertFalse(
+                objects.toString().contains("\"--prune\"") || applyJob(objects).contains("--yes"));
+        assertTrue(applyJob(objects).contains("\"secretRef\":{\"name\":\"users\"}"));
+        assertTrue(applyJob(render(values + "1,apply.prune=true,auth.enabled=false"))
+                .contains("\"--prune\",\"--yes\",\"--skip-users\""));
+    }
+
+    private static String applyJob(Map<String, JsonNode> objects) {
+        return objects.keySet().stream()
+                .filter(name -> name.startsWith("Job/mq-ringmq-apply-"))
+                .map(name -> text(objects, name, POD))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
     void existingSecretsNeedNoJobAndNoRights() throws IOException {
         assertEquals(
                 List.of("Pod", "PodDisruptionBudget", "Service", "StatefulSet"),

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 public enum Scenario {
     INSTALL("installs without values, and runs the notes, helm test and changes that must be refused", Installs::plain),
     RENDERED("applies rendered templates twice, with load balancers for clients outside", Installs::rendered),
+    APPLY(
+            "installs with a topic and a user in apply.file, and changes them in an upgrade",
+            AppliedFile::installAndUpgrade),
     RESTORE("backs a release up to S3, deletes its namespace, and restores it", Backups::restore),
     KILL_LEADER("kills the leader's process", Faults::killLeader),
     DELETE_LEADER("deletes the leader's pod", Faults::deleteLeader),
