@@ -2,6 +2,7 @@ package io.ringmq.systemtests;
 
 import static io.ringmq.systemtests.Migration.RING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import io.ringmq.remoting.header.OffsetHeaders.QueueOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,34 @@ class MigrationIT {
             migration.step("switch --all");
             drain(migration, applications);
             finish(migration, applications, "");
+        }
+    }
+
+    @Test
+    void anExportOfRocketMqAppliesToARing() throws IOException {
+        try (Migration migration = new Migration(apache(ApacheMode.SINGLE).withAccessControl())) {
+            migration.old.createTopic("orders", 3);
+            CommandShell old = migration
+                    .shell()
+                    .with("RINGMQ_CREDENTIALS", migration.old.spec().access().adminFile());
+            String exported = old.ok("export");
+            assertTrue(
+                    exported.contains("  orders:\n    queues: 3\n")
+                            && exported.contains("Topic:" + ApacheAccess.FORBIDDEN_TOPIC),
+                    exported);
+            assertFalse(exported.contains(ApacheAccess.APPLICATION.secretKey()), exported);
+
+            migration.startGuardedNode();
+            assertEquals(exported, old.ok("export --rocketmq"));
+            CommandShell ring = migration
+                    .shell()
+                    .with("OPERATOR_SECRET", ApacheAccess.ADMIN.secretKey())
+                    .with("WEBSHOP_SECRET", ApacheAccess.APPLICATION.secretKey());
+            ring.ok("apply " + Files.writeString(migration.old.spec().dir().resolve("export.yaml"), exported));
+            assertTrue(ring.ok("export")
+                    .lines()
+                    .toList()
+                    .containsAll(exported.lines().toList()));
         }
     }
 

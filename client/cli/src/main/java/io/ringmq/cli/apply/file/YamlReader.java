@@ -41,7 +41,7 @@ final class YamlReader {
     private static final int MAX_DEPTH = 16;
     private static final String MERGE_KEY = "<<";
     private static final Set<String> EMPTY = Set.of("", "~", "null");
-    private static final Pattern WIDE_INDENT = Pattern.compile("^ *+[\\h&&[^\\t]]");
+    private static final Pattern WIDE_SPACE = Pattern.compile("^( *+|[^\"'#]*:)[\\h&&[^ \\t]]");
 
     private final Path file;
     private final Parser parser;
@@ -90,8 +90,8 @@ final class YamlReader {
         if (line.codePoints().anyMatch(c -> c == TextFile.UNREADABLE || !StreamReader.isPrintable(c))) {
             throw place.error("the line has a control character, or is not UTF-8; save the file as UTF-8");
         }
-        if (WIDE_INDENT.matcher(line).find()) {
-            throw place.error("the line is indented with a no-break or wide space; indent with ordinary spaces");
+        if (WIDE_SPACE.matcher(line).find()) {
+            throw place.error("the line has a no-break or wide space; replace it with an ordinary space");
         }
     }
 

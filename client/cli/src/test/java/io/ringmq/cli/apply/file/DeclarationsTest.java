@@ -111,6 +111,7 @@ class DeclarationsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             topics:/→a: | 2: YAML does not allow a tab
+            topics:/  a:\u00A0{}/  b: | 2: the line has a no-break
             topics:/  a:/  a: | 3: 'a' is in line 2 too
             topics: {a: }/---/tables: {a: } | 3: the topic a is at
             topics:/  a:/    queus: 1 | 3: unknown key 'queus'
