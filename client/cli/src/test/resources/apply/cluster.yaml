@@ -14,6 +14,7 @@ topics:
   no:
   007: {queues: 2, writeQueues: 1, access: read-only, ordered: true}
   prices: {queues: 2, compacted: true}
+  chats: {type: lite, attributes: {lite.topic.expiration: 60}}
 tables:
   config:
     attributes: {delete.retention.ms: 60000}
@@ -25,6 +26,7 @@ groups:
     priorityFactor: 80
     quota: {messagesOut: 500}
   audit: {enabled: false, broadcast: false, retryQueues: 2}
+  assistants: {ordered: true, attributes: {lite.bind.topic: chats, lite.sub.model: Exclusive}}
 users:
   shop:
     secretVariable: SHOP_SECRET

@@ -95,6 +95,7 @@ class ApplyIT {
         assertEquals(MATCHES, second.ok(apply(sample) + " --prune --check"));
         assertEquals(
                 5, second.json("group describe billing").findValue("maxRetries").asInt());
+        assertEquals(1, second.json("topic describe chats").get("queues").size());
         assertEquals("ring-1", second.json("table describe locks").get("ring").asText());
 
         errorsChangeNothing(second, exported);
@@ -114,6 +115,10 @@ class ApplyIT {
         shell.fails(1, apply(valid + "users: {a: }"), "needs a secret");
         shell.fails(1, apply(valid + "users: {a: {secretVariable: NO_SUCH}}"), "NO_SUCH is not set");
         shell.fails(1, apply(valid + "users: {root: }"), "lock itself out");
+        shell.fails(1, apply("groups: {new: , billing: {attributes: {unknown: 1}}}"), "a ring stores only");
+        shell.fails(1, apply("groups: {new: , assistants: }"), "lose its progress");
+        shell.fails(1, apply(valid + "topics: {chats: {queues: 1}}"), "in place");
+        shell.fails(1, apply(valid + "topics: {a: {type: lite, queues: 2}}"), "one queue");
         assertEquals(exported, shell.ok("export"));
     }
 
@@ -144,6 +149,12 @@ class ApplyIT {
         shell.fails(1, apply("settings: {fileReservedTime: 1}"), "At risk: 2 messages of topic no");
         shell.fails(1, apply("groups: {billing: , audit: }") + " --prune", loss);
 
+        shell.ok("produce chats hello --lite-topic a");
+        shell.fails(
+                1,
+                apply("topics: {chats: {type: lite, attributes: {lite.topic.expiration: 1}}}"),
+                "At risk: 1 message of topic chats");
+
         String less =
                 sample.replace("  no:\n", "").replaceAll("(?m)^.*(Group:billing|bytesOut|deleteWhen|audit).*\n", "");
         assertEquals(MATCHES, shell.ok(apply(less)));
@@ -156,8 +167,6 @@ class ApplyIT {
         assertTrue(left.contains("  root:\n") && left.contains("  config:\n"), left);
         Stream.of("'no'", "Group:billing", "bytesOut", "deleteWhen", "audit", "reader")
                 .forEach(pruned -> assertFalse(left.contains(pruned), left));
-
-        shell.fails(1, apply("groups: {billing: {attributes: {unknown: 1}}}"), "still to change: group billing");
     }
 
     @Test

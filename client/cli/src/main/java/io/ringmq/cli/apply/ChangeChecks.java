@@ -2,6 +2,7 @@ package io.ringmq.cli.apply;
 
 import io.ringmq.cli.apply.file.Declarations.Declared;
 import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.GroupDefinition;
 import io.ringmq.cli.apply.file.Key;
 import io.ringmq.cli.apply.file.Section;
 import io.ringmq.cli.apply.file.TopicDefinition;
@@ -9,15 +10,20 @@ import io.ringmq.cli.apply.file.UserDefinition;
 import io.ringmq.cli.migrate.decision.BrokerMetadata;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TableHeaders.DescribeHeader;
 import io.ringmq.remoting.header.TableHeaders.ListHeader;
+import io.ringmq.remoting.message.LiteSettings;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.inspect.LiteQueries;
+import io.ringmq.server.inspect.RecordJson;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +42,7 @@ final class ChangeChecks {
     private final List<RingSnapshot> rings;
     private final Map<Key, Declared> wanted;
     private final @Nullable String self;
+    private boolean hasLiteTopics;
 
     ChangeChecks(RingSnapshot ring, List<RingSnapshot> rings, Map<Key, Declared> wanted, @Nullable String self) {
         this.ring = ring;
@@ -99,7 +106,8 @@ final class ChangeChecks {
                 checkTopic((TopicDefinition) before, topic);
                 return before == null && topic.isCompacted() ? withVersions(request, topic) : request;
             }
-            case SETTING, GROUP, RULE -> {}
+            case GROUP -> checkGroup((GroupDefinition) before, (GroupDefinition) after);
+            case SETTING, RULE -> {}
         }
         return request;
     }
@@ -110,10 +118,56 @@ final class ChangeChecks {
                 subject + " needs feature level 4; upgrade all nodes, and run 'ringmq admin finalize'");
     }
 
+    private void requireLiteTopics() {
+        if (!hasLiteTopics) {
+            Command probe = RecordJson.request(
+                    RequestCode.LIST_LITE_TOPICS, new LiteQueries.ListQuery(TopicNames.AUTO_CREATE_TEMPLATE, "", 0));
+            Command response = ring.nodes()
+                    .master()
+                    .invoke(
+                            probe,
+                            ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                            ResponseCode.TOPIC_NOT_EXIST,
+                            ResponseCode.INVALID_PARAMETER);
+            hasLiteTopics = response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+        }
+        require(hasLiteTopics, "lite topics need feature level 5; upgrade all nodes, and run 'ringmq admin finalize'");
+    }
+
+    private void checkGroup(@Nullable GroupDefinition before, GroupDefinition after) {
+        LiteSettings lite = GroupRules.lite(after.body());
+        String parent = lite.topic();
+        String former = before == null ? null : GroupRules.lite(before.body()).topic();
+        if (!lite.attributes().isEmpty()) {
+            requireLiteTopics();
+        }
+        require(
+                former == null || former.equals(parent) || ring.topic(former) == null,
+                "this cannot be changed in place: the group would lose its progress in the lite topics of " + former
+                        + "; keep " + LiteSettings.BIND_TOPIC + ", or create a group with another name");
+        if (parent != null && former == null) {
+            ring.metadata()
+                    .offsets()
+                    .forEach(
+                            (topic, groups) -> require(
+                                    topic.equals(parent)
+                                            || !groups.containsKey(after.key().name()),
+                                    "this cannot be changed in place: the group consumes topic " + topic
+                                            + ", which it could not once it is bound to a parent; create a group with another name"));
+        }
+    }
+
     private void checkTopic(@Nullable TopicDefinition before, TopicDefinition after) {
         require(
                 before == null || !isMoving(before.config()),
                 "it is being moved; finish 'ringmq migrate' or 'ringmq cluster spread' first, or use 'ringmq topic change'");
+        if (before == null && after.isParent()) {
+            requireLiteTopics();
+            rings.forEach(other -> require(
+                    other.topic(after.key().name()) == null,
+                    "this cannot be changed in place: a parent of lite topics is in one ring, and " + other.name()
+                            + " has this name; name that ring in 'rings', or choose another name"));
+        }
         long retentionMs = after.retentionMs();
         if (retentionMs != TopicRetention.NONE && (before == null || before.retentionMs() != retentionMs)) {
             requireLevel4("a retention");

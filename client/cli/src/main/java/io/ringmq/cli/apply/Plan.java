@@ -36,6 +36,7 @@ final class Plan {
     private final Set<String> problems = new LinkedHashSet<>();
     private final Set<Map.Entry<String, Key>> deleted = new HashSet<>();
     private final Set<String> declaredTables = new HashSet<>();
+    private final Set<Key> parents = new HashSet<>();
 
     /**
      * How a command compares.
@@ -52,6 +53,9 @@ final class Plan {
         tables = RingSnapshot.tables(rings);
         rings.forEach(ring -> wanted.put(ring.name(), new TreeMap<>()));
         files.scopes().forEach(this::checkRings);
+        files.all()
+                .filter(declared -> declared.definition() instanceof TopicDefinition topic && topic.isParent())
+                .forEach(declared -> parents.add(declared.definition().key()));
         files.all().forEach(this::place);
         for (RingSnapshot ring : rings) {
             ChangeChecks checks = new ChangeChecks(ring, rings, wanted(ring), choices.self);
@@ -106,7 +110,7 @@ final class Plan {
                         + String.join(", ", new TreeSet<>(wanted.keySet()))));
     }
 
-    /** Assigns a definition to its rings. A table for which no ring is named stays where it is, or goes to the first. */
+    /** Assigns a definition to its rings. A table or a parent of lite topics for which no ring is named stays where it is, or goes to the first. */
     private void place(Declared declared) {
         Definition definition = declared.definition();
         Stream<RingSnapshot> chosen =
@@ -116,6 +120,12 @@ final class Plan {
             declaredTables.add(table);
             chosen = chosen.sorted(Comparator.comparing(ring -> ring.topic(table) == null))
                     .limit(1);
+        } else if (parents.contains(definition.owner())) {
+            List<RingSnapshot> candidates = chosen.toList();
+            List<RingSnapshot> homes = candidates.stream()
+                    .filter(ring -> ring.topic(definition.owner().name()) != null)
+                    .toList();
+            chosen = homes.isEmpty() ? candidates.stream().limit(1) : homes.stream();
         }
         chosen.forEach(ring -> wanted(ring).put(definition.key(), declared));
     }

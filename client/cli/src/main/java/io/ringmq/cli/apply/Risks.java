@@ -13,6 +13,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -226,7 +227,9 @@ final class Risks {
         long beforeMs = before.retentionMs() == TopicRetention.NONE ? logMs : before.retentionMs();
         boolean shortens = before.retentionMs() != after.retentionMs()
                 && (after.retentionMs() == TopicRetention.NONE || after.retentionMs() < beforeMs);
-        if (shortens) {
+        if (shortens
+                || LiteTopics.expiresSooner(
+                        before.config().attributes(), after.config().attributes())) {
             warn(
                     change.key(),
                     "may keep messages for less time",

@@ -20,6 +20,7 @@ import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicRetention;
 import java.util.EnumSet;
@@ -76,11 +77,16 @@ final class RocketMqExport {
     }
 
     private static Definition topic(TopicPlacement topic, MigrationInventory inventory) {
-        String unsupported = inventory.reasonUnsupported(topic);
+        // A move would leave the subscriptions and offsets of lite topics behind, but a file has none anyway.
+        boolean isParent = topic.old().values().stream().anyMatch(TopicRules::isParent);
+        String unsupported = isParent ? null : inventory.reasonUnsupported(topic);
         if (unsupported != null) {
             throw new IllegalArgumentException(unsupported);
         }
         TopicConfig copy = Preparation.copy(topic, 1);
+        if (isParent) {
+            copy = TopicRules.with(copy, 1, 1, Permissions.isReadable(copy.perm()), false, copy.attributes());
+        }
         String retention = TopicRetention.ofAlias(
                 TopicRetention.RESERVE_TIME, copy.attributes().get(TopicRetention.RESERVE_TIME));
         int write = topic.oldWriters().isEmpty() ? 0 : Permissions.WRITE;

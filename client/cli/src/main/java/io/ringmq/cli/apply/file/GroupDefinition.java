@@ -6,6 +6,7 @@ import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
@@ -29,6 +30,7 @@ public record GroupDefinition(SubscriptionGroupBody body) implements Definition 
         }
         Map<String, String> attributes =
                 Attributes.parse(group, key -> key.equals(Priorities.FACTOR) ? "write priorityFactor" : null);
+        group.get("attributes").ifPresent(all -> all.entries().forEach(GroupDefinition::checkAttribute));
         group.get("priorityFactor")
                 .map(value -> value.parse(text -> SettingKey.within(Counts.percent(text), 0, Priorities.FULL_FACTOR)))
                 .ifPresent(percent -> attributes.put(Priorities.FACTOR, percent.toString()));
@@ -45,6 +47,13 @@ public record GroupDefinition(SubscriptionGroupBody body) implements Definition 
                 .map(value -> value.number(0, TopicRules.MAX_QUEUES))
                 .orElse(DEFAULTS.retryQueueNums());
         return new GroupDefinition(with(change.applyTo(SubscriptionGroupBody.defaults(name)), retryQueues, attributes));
+    }
+
+    private static void checkAttribute(String name, YamlValue value) {
+        if (!name.startsWith(LiteSettings.PREFIX)) {
+            throw value.error("a ring stores only those attributes of a group that begin with " + LiteSettings.PREFIX);
+        }
+        var unused = value.parse(text -> LiteSettings.NONE.changedBy(Map.of(name, text)));
     }
 
     private static String retryPolicy(YamlValue delays) {

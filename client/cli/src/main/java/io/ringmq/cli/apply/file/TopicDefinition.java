@@ -4,6 +4,7 @@ import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
@@ -34,17 +35,22 @@ public record TopicDefinition(TopicConfig config) implements Definition {
             throw topic.error(invalid);
         }
         boolean compacted = topic.flag("compacted", isTable);
+        Map<String, String> attributes = parseAttributes(topic);
+        boolean isParent = LiteTopics.requestsParent(attributes);
+        if (isParent && (compacted || LiteTopics.expirationMinutes(attributes) < 0)) {
+            throw topic.error("a parent of lite topics is not compacted, and its " + LiteTopics.EXPIRATION
+                    + " is a number of minutes up to " + LiteTopics.MAX_EXPIRATION_MINUTES);
+        }
         int queues = topic.get("queues")
                 .map(value ->
                         compacted ? value.number(1, MAX_COMPACTED_QUEUES) : value.number(0, TopicRules.MAX_QUEUES))
-                .orElse(isTable ? 1 : TopicRules.defaults(name).readQueueNums());
+                .orElse(isTable || isParent ? 1 : TopicRules.defaults(name).readQueueNums());
         int writeQueues = topic.get("writeQueues")
                 .map(value -> value.number(0, TopicRules.MAX_QUEUES))
                 .orElse(queues);
         int perm = ACCESS.indexOf(
                         topic.get("access").map(value -> oneOf(value, ACCESS)).orElse(READ_WRITE))
                 * Permissions.WRITE;
-        Map<String, String> attributes = parseAttributes(topic);
         if (compacted) {
             if (writeQueues != queues
                     || attributes.containsKey(TopicRetention.ATTRIBUTE)
@@ -110,6 +116,10 @@ public record TopicDefinition(TopicConfig config) implements Definition {
         return TopicConfig.requestsCompaction(config.attributes());
     }
 
+    public boolean isParent() {
+        return TopicRules.isParent(config);
+    }
+
     /** Returns the topic's own retention, or {@link TopicRetention#NONE}. */
     public long retentionMs() {
         return TopicRetention.parse(config.attributes().get(TopicRetention.ATTRIBUTE));
@@ -118,7 +128,7 @@ public record TopicDefinition(TopicConfig config) implements Definition {
     /** Returns the names of the attributes that have no effect in this release. */
     Stream<String> unknownAttributes() {
         return config.attributes().keySet().stream()
-                .filter(name -> reasonReserved(name) == null && !name.startsWith("lite."))
+                .filter(name -> reasonReserved(name) == null)
                 .filter(name -> !FileSchema.keys("topicAttributes").contains(name));
     }
 
@@ -170,11 +180,21 @@ public record TopicDefinition(TopicConfig config) implements Definition {
 
     @Override
     public Command write(@Nullable Definition before) {
+        boolean keepsQueues = before instanceof TopicDefinition old
+                && old.config.readQueueNums() == config.readQueueNums()
+                && old.config.writeQueueNums() == config.writeQueueNums();
+        if (isParent() && !keepsQueues && (config.readQueueNums() != 1 || config.writeQueueNums() != 1)) {
+            throw new IllegalArgumentException(
+                    "a parent of lite topics has one queue; leave out queues and writeQueues");
+        }
         if (!(before instanceof TopicDefinition old)) {
             return TopicRules.change(TopicConfig.of(config.topicName(), 0, 0), none -> config);
         }
         if (old.isCompacted() != isCompacted()) {
             throw notInPlace("whether a topic is compacted is fixed at its creation");
+        }
+        if (old.isParent() != isParent()) {
+            throw notInPlace("whether a topic is a parent of lite topics is fixed at its creation");
         }
         if (isCompacted() && old.config.readQueueNums() != config.readQueueNums()) {
             throw notInPlace("a compacted topic keeps its queues, because each key has to stay in its queue");

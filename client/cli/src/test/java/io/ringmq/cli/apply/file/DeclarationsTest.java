@@ -99,13 +99,13 @@ class DeclarationsTest {
     @Test
     void attributesKeepTheirTextAndReachNoTerminalAsControls() throws IOException {
         String file = export(
-                "topics: {a: {attributes: {x: \"\\e[2J\\u4E2D #\", y: 010}}}\ngroups: {g: {attributes: {lite.x: 1e3}}}");
+                "topics: {a: {attributes: {x: \"\\e[2J\\u4E2D #\", y: 010}}}\ngroups: {g: {attributes: {lite.sub.wildcard: 1e3}}}");
         assertTrue(file.matches("[\\n -~]+"), file);
         Map<?, ?> document = new Yaml().load(file);
         assertEquals(
                 Map.of("a", Map.of("queues", 8, "attributes", Map.of("x", "\u001B[2J中 #", "y", "010"))),
                 document.get("topics"));
-        assertEquals(Map.of("g", Map.of("attributes", Map.of("lite.x", "1e3"))), document.get("groups"));
+        assertEquals(Map.of("g", Map.of("attributes", Map.of("lite.sub.wildcard", "1e3"))), document.get("groups"));
     }
 
     @ParameterizedTest
@@ -124,6 +124,9 @@ class DeclarationsTest {
             topics: !!set {a} | 1: tags are not supported
             topics: &a {b: *a} | 1: this alias has no anchor
             topics:/  a: "b/groups: | 4: this is not valid YAML
+            topics:/  a: {type: lite, compacted: true} | 2: a parent of lite topics
+            groups:/  g: {attributes: {lite.sub.model: Alone}} | 2: the attribute lite.sub.model
+            groups:/  g: {attributes: {owner: shop}} | 2: a ring stores only
             groups:/  g: {quota: {bytesIn: 1}} | 2: a group only consumes
             settings:/  nodeId: n1 | 2: 'nodeId' is not a live setting
             settings:/  fileReservedTime: 0 | 2: fileReservedTime 0 is outside
