@@ -38,9 +38,10 @@ record Change(
         SETTINGS,
         GROUPS,
         NEW_USERS,
-        DENIALS,
+        DISABLED_USERS,
         REVOCATIONS,
-        RIGHTS,
+        /** One request writes all rules of a user, because a change to one of them may both grant and revoke. */
+        RULES,
         USERS,
         TOPICS,
         QUOTAS,
@@ -62,14 +63,19 @@ record Change(
         return switch (key.kind()) {
             case SETTING -> after == null || mayShortenLog() ? Phase.LOWER_LIMITS : Phase.SETTINGS;
             case GROUP -> Phase.GROUPS;
-            case USER ->
-                before == null || (after instanceof UserDefinition user && user.isSuper())
-                        ? Phase.NEW_USERS
-                        : Phase.USERS;
-            case RULE -> after instanceof RuleDefinition rule && rule.allows() ? Phase.RIGHTS : Phase.DENIALS;
+            case USER -> phaseOf((UserDefinition) Objects.requireNonNull(after));
+            case RULE -> Phase.RULES;
             case TOPIC -> Phase.TOPICS;
             case QUOTA -> Phase.QUOTAS;
         };
+    }
+
+    /** A ring keeps its last enabled super user, so the successors come first. */
+    private Phase phaseOf(UserDefinition user) {
+        if (before == null || (user.isSuper() && user.isEnabled())) {
+            return Phase.NEW_USERS;
+        }
+        return user.isEnabled() ? Phase.USERS : Phase.DISABLED_USERS;
     }
 
     /** Returns the value that a setting gets. The nodes' own value, to which a deletion returns, is not known. */

@@ -1,6 +1,7 @@
 package io.ringmq.cli.apply;
 
 import io.ringmq.cli.apply.file.GroupDefinition;
+import io.ringmq.cli.apply.file.RuleDefinition;
 import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.migrate.step.BrokerNodes;
 import io.ringmq.cli.migrate.step.BrokerTopology;
@@ -43,6 +44,8 @@ final class PlanRunner {
 
     void run(List<Change> changes) {
         total = changes.size();
+        changes.forEach(change ->
+                leaders.put(change.ring().name(), change.ring().nodes().master()));
         Map<Change.Phase, Map<String, List<Change>>> phases = new EnumMap<>(Change.Phase.class);
         changes.forEach(change -> phases.computeIfAbsent(change.phase(), any -> new TreeMap<>())
                 .computeIfAbsent(change.ring().name(), any -> new ArrayList<>())
@@ -61,13 +64,29 @@ final class PlanRunner {
             case TOPICS, QUOTAS -> BATCH;
             default -> WINDOW;
         };
-        for (List<Change> part : BrokerNodes.partition(Objects.requireNonNull(byList.get(false)), window)) {
-            send(
-                    ring,
-                    part.stream()
-                            .map(change -> new Step(List.of(change), change.requests()))
-                            .toList());
+        BrokerNodes.partition(steps(phase, Objects.requireNonNull(byList.get(false))), window)
+                .forEach(part -> send(ring, part));
+    }
+
+    private static List<Step> steps(Change.Phase phase, List<Change> changes) {
+        if (phase != Change.Phase.RULES) {
+            return changes.stream()
+                    .map(change -> new Step(List.of(change), change.requests()))
+                    .toList();
         }
+        return changes.stream()
+                .collect(Collectors.groupingBy(change -> rule(change).user(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(ofUser -> new Step(
+                        ofUser,
+                        List.of(RuleDefinition.writeAll(
+                                ofUser.stream().map(PlanRunner::rule).toList()))))
+                .toList();
+    }
+
+    private static RuleDefinition rule(Change change) {
+        return (RuleDefinition) Objects.requireNonNull(change.after());
     }
 
     private static Command listRequest(Change.Phase phase, List<Change> changes) {

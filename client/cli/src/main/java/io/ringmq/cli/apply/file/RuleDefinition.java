@@ -90,8 +90,18 @@ public record RuleDefinition(
 
     @Override
     public Command write(@Nullable Definition before) {
+        return writeAll(List.of(this));
+    }
+
+    /** Returns the request that writes one or more rules of the same user atomically. */
+    public static Command writeAll(List<RuleDefinition> rules) {
+        return UserRules.putPolicies(
+                rules.get(0).user, rules.stream().map(RuleDefinition::toPolicy).toList());
+    }
+
+    private PolicyBody toPolicy() {
         EntryBody entry = new EntryBody(resource, actions, sources, allows ? "Allow" : "Deny");
-        return UserRules.putPolicies(user, List.of(new PolicyBody(policyType(), List.of(entry))));
+        return new PolicyBody(policyType(), List.of(entry));
     }
 
     @Override

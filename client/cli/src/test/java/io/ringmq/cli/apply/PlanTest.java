@@ -1,0 +1,148 @@
+package io.ringmq.cli.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ringmq.cli.apply.file.Declarations;
+import io.ringmq.cli.apply.file.Definition;
+import io.ringmq.cli.apply.file.Key;
+import io.ringmq.cli.apply.file.TopicDefinition;
+import io.ringmq.cli.migrate.decision.BrokerMetadata;
+import io.ringmq.cli.migrate.step.BrokerNodes;
+import io.ringmq.cli.migrate.step.MigrationContext;
+import io.ringmq.cli.migrate.step.ServerClient;
+import io.ringmq.cli.migrate.step.StepClock;
+import io.ringmq.cli.session.Environment;
+import io.ringmq.cli.terminal.Streams;
+import io.ringmq.remoting.body.AccessBodies.AclBody;
+import io.ringmq.remoting.body.BacklogBody;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.inspect.QueryResults.SettingValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans for one ring, which accepts and records every request. */
+class PlanTest {
+    private static final SettingValue SETTING =
+            new SettingValue("fileReservedTime", null, "", null, false, true, "72", "default");
+    private static final StepClock STOPPED = new StepClock() {
+        @Override
+        public long nowMs() {
+            return 0;
+        }
+
+        @Override
+        public void sleep(long ms) {
+            throw new AssertionError("no request fails");
+        }
+    };
+
+    @TempDir
+    private Path dir = Path.of("");
+
+    private final SortedMap<Key, Definition> present = new TreeMap<>();
+    private final List<BacklogBody> backlogs = new ArrayList<>();
+    private final List<Command> requests = new ArrayList<>();
+
+    private CompletableFuture<Command> respond(String address, Command request) {
+        requests.add(request);
+        return CompletableFuture.completedFuture(
+                request.reply(ResponseCode.SUCCESS, null).withBody(BacklogBody.encode(backlogs)));
+    }
+
+    private Declarations read(String text) throws IOException {
+        Streams streams = new Streams(InputStream.nullInputStream(), System.out, System.err, Set.of());
+        Declarations files = Declarations.read(
+                List.of(Files.writeString(dir.resolve("a.yaml"), text)),
+                Set.of(),
+                new Environment(streams, Map.of("SECRET", "a long secret"), dir, Clock.systemUTC()));
+        assertEquals(List.of(), files.errors());
+        return files;
+    }
+
+    /** Returns the plan, with pruning, that leads from one file to another. */
+    private Plan plan(String before, String after) throws IOException {
+        read(before).all().forEach(each -> present.put(each.definition().key(), each.definition()));
+        Map<String, TopicConfig> topics = new HashMap<>();
+        for (Definition definition : present.values()) {
+            if (definition instanceof TopicDefinition topic) {
+                topics.put(topic.key().name(), topic.config());
+            }
+        }
+        ServerClient leader = new ServerClient("ring", "leader", this::respond, "--credentials", 1);
+        RingSnapshot ring = new RingSnapshot(
+                new BrokerNodes("ring-0", "cluster", true, leader, List.of()),
+                new BrokerMetadata(
+                        "ring-0", "cluster", true, 0, Map.of(), topics, Set.of(), Map.of(), Set.of(), Map.of(), null),
+                Map.of("fileReservedTime", SETTING),
+                present,
+                true);
+        return new Plan(read(after), List.of(ring), new Plan.Choices(true, null, null));
+    }
+
+    private List<String> run(Plan plan) {
+        assertEquals(Set.of(), plan.problems());
+        MigrationContext context =
+                new MigrationContext(List.of(), this::respond, this::respond, null, Set.of(), STOPPED, line -> {});
+        new PlanRunner(context, 0).run(plan.changes());
+        return requests.stream().map(PlanTest::describe).toList();
+    }
+
+    private static String describe(Command request) {
+        return switch (request.code()) {
+            case RequestCode.AUTH_UPDATE_ACL ->
+                AclBody.decode(request.body()).policies().stream()
+                        .flatMap(policy -> policy.entries().stream())
+                        .map(entry -> entry.resource())
+                        .collect(Collectors.joining(" ", "put ", ""));
+            case RequestCode.AUTH_DELETE_ACL -> "delete " + request.fields().get("resource");
+            default -> "user " + request.fields().get("username");
+        };
+    }
+
+    @Test
+    void aUserNeverHasMoreRightsThanBeforeOrAfter() throws IOException {
+        // With the narrower denial and one of the former allowances, the user could read Topic:pay.
+        Plan plan = plan("""
+                users:
+                  u:
+                    rules:
+                      - {resource: "Topic:*", allow: Sub}
+                      - {resource: "Topic:p*", allow: [Pub, Sub]}
+                      - {resource: "Topic:pay", deny: [Pub, Sub]}
+                      - {resource: "Topic:old", deny: Sub}
+                """, """
+                users:
+                  u:
+                    rules:
+                      - {resource: "Topic:p*", allow: Pub}
+                      - {resource: "Topic:pay", deny: Pub}
+                """);
+        assertEquals(List.of("delete Topic:*", "put Topic:p* Topic:pay", "delete Topic:old"), run(plan));
+    }
+
+    @Test
+    void aUserIsDisabledBeforeItGetsRightsAndAfterItsSuccessorExists() throws IOException {
+        Plan plan = plan(
+                "users: {a: {super: true}, u: }",
+                "users: {a: {super: true, enabled: false}, b: {super: true, secretVariable: SECRET},"
+                        + " u: {enabled: false, rules: [{resource: '*', allow: All}]}}");
+        assertEquals(List.of("user b", "user a", "user u", "put *"), run(plan));
+    }
+}
