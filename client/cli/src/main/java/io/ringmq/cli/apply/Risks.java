@@ -246,15 +246,20 @@ final class Risks {
         Map<String, Integer> before = new HashMap<>();
         Map<String, Integer> after = new HashMap<>();
         boolean isCompacted = false;
+        boolean isResized = false;
         for (RingSnapshot ring : plan.rings()) {
             TopicConfig present = ring.topic(key.name());
+            TopicConfig planned = plan.topicAfter(ring, key);
             addWritable(before, ring, present);
-            addWritable(after, ring, plan.topicAfter(ring, key));
+            addWritable(after, ring, planned);
+            isResized |= present != null && planned != null && isResized(present, planned);
             isCompacted |= present != null && TopicConfig.requestsCompaction(present.attributes());
         }
-        boolean isExtended = plan.rings().stream()
-                .anyMatch(ring -> ring.topic(key.name()) == null && plan.topicAfter(ring, key) != null);
-        if (!(isCompacted && isExtended) && (before.isEmpty() || after.isEmpty() || before.equals(after))) {
+        boolean isExtended = plan.rings().stream().anyMatch(ring -> ring.topic(key.name()) != null)
+                && plan.rings().stream()
+                        .anyMatch(ring -> ring.topic(key.name()) == null && plan.topicAfter(ring, key) != null);
+        boolean isRerouted = !before.isEmpty() && !after.isEmpty() && !before.equals(after);
+        if (!isRerouted && !isResized && !isExtended) {
             return;
         }
         boolean hasMessages = plan.rings().stream()
@@ -269,6 +274,11 @@ final class Risks {
                 "moves keys to other queues"
                         + (isExtended && hasMessages ? "; 'ringmq cluster spread' would keep their order" : ""),
                 hasMessages);
+    }
+
+    /** Access does not matter: the keys of a closed topic move when it is opened again. */
+    private static boolean isResized(TopicConfig before, TopicConfig after) {
+        return before.writeQueueNums() != after.writeQueueNums();
     }
 
     private static void addWritable(Map<String, Integer> queues, RingSnapshot ring, @Nullable TopicConfig topic) {

@@ -15,6 +15,7 @@ import io.ringmq.cli.session.Environment;
 import io.ringmq.cli.terminal.Streams;
 import io.ringmq.remoting.body.AccessBodies.AclBody;
 import io.ringmq.remoting.body.BacklogBody;
+import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -144,5 +145,19 @@ class PlanTest {
                 "users: {a: {super: true, enabled: false}, b: {super: true, secretVariable: SECRET},"
                         + " u: {enabled: false, rules: [{resource: '*', allow: All}]}}");
         assertEquals(List.of("user b", "user a", "user u", "put *"), run(plan));
+    }
+
+    @Test
+    void keysAlsoMoveIfATopicIsClosedBeforeOrAfterItsQueuesChange() throws IOException {
+        backlogs.add(new BacklogBody("a", BacklogBody.TOPIC_ROW, State.UNREAD, 3, 3, Map.of()));
+        String closed = "topics: {a: {queues: %d, access: read-only}}";
+        String open = "topics: {a: {queues: %d}}";
+        assertEquals(1, toConfirm(closed.formatted(4), open.formatted(8)));
+        assertEquals(1, toConfirm(open.formatted(4), closed.formatted(8)));
+        assertEquals(0, toConfirm(closed.formatted(4), open.formatted(4)));
+    }
+
+    private int toConfirm(String before, String after) throws IOException {
+        return new Risks(plan(before, after), line -> {}).toConfirm();
     }
 }
