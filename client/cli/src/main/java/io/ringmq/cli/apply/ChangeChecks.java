@@ -8,8 +8,10 @@ import io.ringmq.cli.apply.file.Section;
 import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.apply.file.UserDefinition;
 import io.ringmq.cli.migrate.decision.BrokerMetadata;
+import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.cluster.TopicRules;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,7 @@ final class ChangeChecks {
     private final Map<Key, Declared> wanted;
     private final @Nullable String self;
     private boolean hasLiteTopics;
+    private @Nullable Map<String, List<BacklogBody>> consumed;
 
     ChangeChecks(RingSnapshot ring, List<RingSnapshot> rings, Map<Key, Declared> wanted, @Nullable String self) {
         this.ring = ring;
@@ -145,16 +149,25 @@ final class ChangeChecks {
                 former == null || former.equals(parent) || ring.topic(former) == null,
                 "this cannot be changed in place: the group would lose its progress in the lite topics of " + former
                         + "; keep " + LiteSettings.BIND_TOPIC + ", or create a group with another name");
-        if (parent != null && former == null) {
-            ring.metadata()
-                    .offsets()
-                    .forEach(
-                            (topic, groups) -> require(
-                                    topic.equals(parent)
-                                            || !groups.containsKey(after.key().name()),
-                                    "this cannot be changed in place: the group consumes topic " + topic
-                                            + ", which it could not once it is bound to a parent; create a group with another name"));
+        if (parent != null && !parent.equals(former)) {
+            for (BacklogBody row : consumed().getOrDefault(after.key().name(), List.of())) {
+                require(
+                        row.topic().equals(parent) || row.topic().equals(former),
+                        "this cannot be changed in place: the group consumes topic " + row.topic()
+                                + ", which it could not once it is bound to a parent; create a group with another name");
+            }
         }
+    }
+
+    /** Returns the backlogs with committed offsets, by group. They are read once, on first use. */
+    private Map<String, List<BacklogBody>> consumed() {
+        if (consumed == null) {
+            consumed = BacklogRules.read(List.of(BacklogRules.ALL), ring.nodes().master()::invoke).rows().stream()
+                    .filter(row -> row.state() != BacklogBody.State.EXPIRED
+                            && !row.offsets().isEmpty())
+                    .collect(Collectors.groupingBy(BacklogBody::group));
+        }
+        return consumed;
     }
 
     private void checkTopic(@Nullable TopicDefinition before, TopicDefinition after) {

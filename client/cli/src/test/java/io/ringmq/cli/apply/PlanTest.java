@@ -1,6 +1,7 @@
 package io.ringmq.cli.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.cli.apply.file.Declarations;
 import io.ringmq.cli.apply.file.Definition;
@@ -159,5 +160,17 @@ class PlanTest {
 
     private int toConfirm(String before, String after) throws IOException {
         return new Risks(plan(before, after), line -> {}).toConfirm();
+    }
+
+    @Test
+    void aGroupWithOffsetsIsNotBoundToAParent() throws IOException {
+        backlogs.add(new BacklogBody("a", "g", State.STOPPED, 0, 3, Map.of(0L, 3L)));
+        String bound = "groups: {%s: {attributes: {lite.bind.topic: chats}}}";
+        assertRefused("consumes topic a", plan("groups: {g: }", bound.formatted("g")));
+        assertEquals(Set.of(), plan("groups: {h: }", bound.formatted("h")).problems());
+    }
+
+    private static void assertRefused(String reason, Plan plan) {
+        assertTrue(plan.problems().toString().contains(reason), plan.problems().toString());
     }
 }
