@@ -171,9 +171,7 @@ final class ChangeChecks {
     }
 
     private void checkTopic(@Nullable TopicDefinition before, TopicDefinition after) {
-        require(
-                before == null || !isMoving(before.config()),
-                "it is being moved; finish 'ringmq migrate' or 'ringmq cluster spread' first, or use 'ringmq topic change'");
+        requireNotMoving(after.key());
         if (before == null && after.isParent()) {
             requireLiteTopics();
             rings.forEach(other -> require(
@@ -191,6 +189,16 @@ final class ChangeChecks {
                     "its retention is longer than that of the ring, so it needs an object store or a shared directory;"
                             + " set archiveUrl or backupUrl on all nodes, or raise fileReservedTime");
         }
+    }
+
+    /** Checks that no ring takes part in a move of a topic that is to be created, changed or deleted in this ring. */
+    void requireNotMoving(Key key) {
+        require(
+                key.kind() != Key.Kind.TOPIC
+                        || rings.stream()
+                                .map(each -> each.topic(key.name()))
+                                .noneMatch(topic -> topic != null && isMoving(topic)),
+                "it is being moved; finish 'ringmq migrate' or 'ringmq cluster spread' first, or use 'ringmq topic'");
     }
 
     /** Returns whether a move has closed a topic in this ring. Opening it would break the order of its keys. */

@@ -60,7 +60,7 @@ final class Plan {
         for (RingSnapshot ring : rings) {
             ChangeChecks checks = new ChangeChecks(ring, rings, wanted(ring), choices.self);
             wanted(ring).values().forEach(declared -> compare(ring, declared, checks));
-            findUnlisted(ring, files.scopes());
+            findUnlisted(ring, files.scopes(), checks);
             checks.ofRing(changes).ifPresent(problems::add);
         }
         changes.sort(Comparator.comparing(Change::key));
@@ -150,7 +150,7 @@ final class Plan {
         }
     }
 
-    private void findUnlisted(RingSnapshot ring, List<Scope> scopes) {
+    private void findUnlisted(RingSnapshot ring, List<Scope> scopes, ChangeChecks checks) {
         Set<Section> sections = scopes.stream()
                 .filter(scope -> scope.covers(ring.name()))
                 .map(Scope::section)
@@ -165,11 +165,21 @@ final class Plan {
                 return;
             }
             if (choices.prunes) {
-                changes.add(new Change(ring, key, before, null, before.delete()));
-                deleted.add(Map.entry(ring.name(), key));
+                prune(ring, before, checks);
             } else {
                 unlisted.add(key);
             }
         });
+    }
+
+    private void prune(RingSnapshot ring, Definition before, ChangeChecks checks) {
+        Key key = before.key();
+        try {
+            checks.requireNotMoving(key);
+            changes.add(new Change(ring, key, before, null, before.delete()));
+            deleted.add(Map.entry(ring.name(), key));
+        } catch (IllegalArgumentException e) {
+            problems.add(key + " cannot be pruned: " + e.getMessage());
+        }
     }
 }

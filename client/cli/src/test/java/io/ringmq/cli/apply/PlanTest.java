@@ -18,6 +18,7 @@ import io.ringmq.remoting.body.AccessBodies.AclBody;
 import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -168,6 +169,14 @@ class PlanTest {
         String bound = "groups: {%s: {attributes: {lite.bind.topic: chats}}}";
         assertRefused("consumes topic a", plan("groups: {g: }", bound.formatted("g")));
         assertEquals(Set.of(), plan("groups: {h: }", bound.formatted("h")).problems());
+    }
+
+    @Test
+    void aTopicThatIsBeingMovedIsNotPruned() throws IOException {
+        Definition moving = new TopicDefinition(
+                TopicRules.with(TopicRules.defaults("a"), 1, 1, true, true, Map.of(TopicConfig.PAUSED_SENDS, "true")));
+        present.put(moving.key(), moving);
+        assertRefused("being moved", plan("topics:", "topics:"));
     }
 
     private static void assertRefused(String reason, Plan plan) {
