@@ -172,6 +172,11 @@ class PlanTest {
     }
 
     @Test
+    void aCompactedTopicIsNotCreatedWithoutOneOfItsAttributes() throws IOException {
+        assertRefused("comma", plan("topics:", "topics: {a: {compacted: true, attributes: {owners: 'a,b'}}}"));
+    }
+
+    @Test
     void aTopicThatIsBeingMovedIsNotPruned() throws IOException {
         Definition moving = new TopicDefinition(
                 TopicRules.with(TopicRules.defaults("a"), 1, 1, true, true, Map.of(TopicConfig.PAUSED_SENDS, "true")));

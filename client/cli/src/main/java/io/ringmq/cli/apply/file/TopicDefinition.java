@@ -188,6 +188,10 @@ public record TopicDefinition(TopicConfig config) implements Definition {
                     "a parent of lite topics has one queue; leave out queues and writeQueues");
         }
         if (!(before instanceof TopicDefinition old)) {
+            // Only a list request can carry a comma, and compacted topics are not created in lists.
+            if (isCompacted() && config.attributes().values().stream().anyMatch(value -> value.contains(","))) {
+                throw new IllegalArgumentException("an attribute of a compacted topic cannot have a comma; remove it");
+            }
             return TopicRules.change(TopicConfig.of(config.topicName(), 0, 0), none -> config);
         }
         if (old.isCompacted() != isCompacted()) {
