@@ -50,12 +50,12 @@ final class YamlReader {
 
     private record Anchor(YamlValue value, int size) {}
 
-    private YamlReader(Path file, String text, AtomicInteger values) {
+    private YamlReader(Path file, StreamReader input, AtomicInteger values) {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(Integer.MAX_VALUE);
         this.file = file;
         this.values = values;
-        parser = new ParserImpl(new StreamReader(text), options);
+        parser = new ParserImpl(input, options);
     }
 
     /**
@@ -73,10 +73,15 @@ final class YamlReader {
             check(new YamlValue(file, ++number, null), line);
             clean.append(line.stripLeading().startsWith("#") ? "" : line).append('\n');
         }
+        StreamReader input = new StreamReader(clean.toString());
         try {
-            return new YamlReader(file, clean.toString(), values).documents();
+            return new YamlReader(file, input, values).documents();
         } catch (MarkedYAMLException e) {
             throw syntaxError(file, text, e);
+        } catch (NumberFormatException e) {
+            // The scanner does not check that an escape fits into an int.
+            throw new YamlValue(file, input.getLine() + 1, null)
+                    .error("this is not valid YAML (an escape is out of range); use single quotes");
         }
     }
 
@@ -133,12 +138,17 @@ final class YamlReader {
             return anchor.value;
         }
         int before = values.get();
-        count(place, 1);
+        count(place, event instanceof ScalarEvent scalar ? size(scalar.getValue()) : 1);
         YamlValue value = new YamlValue(file, place.line(), content(event, place, depth, isKey));
         if (event.getAnchor() != null) {
             anchors.put(event.getAnchor(), new Anchor(value, values.get() - before));
         }
         return value;
+    }
+
+    /** A text may stand for a list, whose items are separated by commas. */
+    private static int size(String text) {
+        return 1 + (int) text.chars().filter(c -> c == ',').count();
     }
 
     private void count(YamlValue place, int more) {

@@ -124,6 +124,7 @@ class DeclarationsTest {
             topics: !!set {a} | 1: tags are not supported
             topics: &a {b: *a} | 1: this alias has no anchor
             topics:/  a: "b/groups: | 4: this is not valid YAML
+            topics:/  a: "\\UFFFFFFFF" | 2: this is not valid YAML
             topics:/  a: {type: lite, compacted: true} | 2: a parent of lite topics
             groups:/  g: {attributes: {lite.sub.model: Alone}} | 2: the attribute lite.sub.model
             groups:/  g: {attributes: {owner: shop}} | 2: a ring stores only
@@ -148,6 +149,8 @@ class DeclarationsTest {
                 .mapToObj(i -> "a" + i + ": &a" + i + " [" + ("*a" + (i - 1) + ", ").repeat(9) + "]\n")
                 .collect(Collectors.joining("", "a0: &a0 x\n", ""));
         assertTrue(refusal(aliases).contains("a.yaml:8: with their aliases expanded"));
+        String lists = "a: &a " + "Pub,".repeat(10_000) + "\nb: [" + "*a, ".repeat(200) + "]";
+        assertTrue(refusal(lists).contains("a.yaml:2: with their aliases expanded"));
         assertTrue(refusal("#\n".repeat((4 << 20) + 1)).contains("larger than 8 MiB"));
         assertTrue(refusal("[".repeat(50_000)).contains("nested more than"));
         assertTrue(refusal("a".repeat(70_000)).contains("a.yaml:1: the line has more than"));
