@@ -5,19 +5,15 @@ import io.ringmq.cluster.apache.ApacheLayout;
 import io.ringmq.cluster.apache.ApacheMode;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Configuration of an Apache RocketMQ nameserver and three brokers that are replicas of each other. Their ports are those of
- * {@link ApacheLayout}; a proxy has basePort + 52 for gRPC and + 53 for remoting.
+ * {@link ApacheLayout}.
  *
  * @param dir of the system
  * @param replication one of RocketMQ's kinds; the brokers behind a proxy are in controller mode
  */
 record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode flush, Placement placement) {
-    private static final int PROXY_GRPC = 52;
-    private static final int PROXY_REMOTING = 53;
-
     /**
      * A paused system must not mistake its own silence for a failure when it resumes. Otherwise the controller elects
      * another master, and replicas were seen to disagree on it for minutes. A killed process is still detected through
@@ -29,8 +25,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
             """;
 
     List<Integer> ports() {
-        return Stream.concat(layout().ports().stream(), Stream.of(basePort + PROXY_GRPC, basePort + PROXY_REMOTING))
-                .toList();
+        return layout().ports();
     }
 
     ApacheLayout layout() {
@@ -44,19 +39,6 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
 
     boolean hasProxy() {
         return replication == SystemKind.ROCKETMQ_PROXY;
-    }
-
-    String proxyAddress() {
-        return "127.0.0.1:" + (basePort + PROXY_GRPC);
-    }
-
-    /** The settings of the proxy, in JSON. It has none for the address to listen on. */
-    String proxy() {
-        return """
-                {"rocketMQClusterName": "%s", "proxyMode": "cluster", "namesrvAddr": "%s",
-                 "grpcServerPort": %d, "remotingListenPort": %d, "localServeAddr": "127.0.0.1"}
-                """.formatted(
-                ApacheLayout.CLUSTER, layout().namesrvAddress(), basePort + PROXY_GRPC, basePort + PROXY_REMOTING);
     }
 
     Path file(String process) {

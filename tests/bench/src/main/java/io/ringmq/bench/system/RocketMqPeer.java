@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Apache RocketMQ, replicated by DLedger or by its controller mode, and with a proxy for gRPC if asked. */
 final class RocketMqPeer implements Peer {
     private static final String PEER = "rocketmq";
-    private static final String PROXY = "rocketmq-proxy";
-    private static final String PROXY_MAIN = "org.apache.rocketmq.proxy.ProxyStartup";
+    private static final String PROXY = ApacheLayout.PROXY;
     private static final int READ_WRITE = 6;
 
     /** The request for the state of a master's replicas, which RingMQ does not have. */
@@ -62,7 +61,7 @@ final class RocketMqPeer implements Peer {
 
     @Override
     public String address() {
-        return config.hasProxy() ? config.proxyAddress() : layout.namesrvAddress();
+        return config.hasProxy() ? layout.proxyAddress() : layout.namesrvAddress();
     }
 
     @Override
@@ -115,7 +114,7 @@ final class RocketMqPeer implements Peer {
                     config.broker(node) + (security == null ? "" : security.brokerSettings()));
         }
         if (config.hasProxy()) {
-            Files.writeString(config.file(PROXY), config.proxy());
+            Files.writeString(config.file(PROXY), layout.proxySettings());
         }
     }
 
@@ -137,9 +136,9 @@ final class RocketMqPeer implements Peer {
         List<String> command = JavaCommand.of(
                 options(PROXY, PeerSystem.BROKER_JVM_OPTIONS),
                 distribution.peer(PROXY),
-                PROXY_MAIN,
+                ApacheLayout.PROXY_MAIN,
                 List.of("-pc", config.file(PROXY).toString()));
-        return Optional.of(new Server(PROXY, command, "startup successfully"));
+        return Optional.of(new Server(PROXY, command, ApacheLayout.PROXY_READY_LINE));
     }
 
     private Server server(String name, List<String> jvmOptions, String mainClass) {

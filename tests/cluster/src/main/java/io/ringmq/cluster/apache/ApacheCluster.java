@@ -18,20 +18,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The processes of an {@link ApacheSpec}. Closing it kills them and deletes their data, and the end of this JVM kills them too. */
 public final class ApacheCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String LAUNCHER = "io.ringmq.stock.OnLoopback";
     private static final int READ_WRITE = 6;
+    private static final List<String> QUICK_START = List.of(
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private final ApacheSpec spec;
     private final ApacheLayout layout;
     private final Distribution distribution;
     private final Await await;
+    private final List<String> jvmOptions;
     private final ClusterView view;
 
-    private ApacheCluster(ApacheSpec spec, Distribution distribution, Await await) {
+    private ApacheCluster(ApacheSpec spec, Distribution distribution, Await await, List<String> jvmOptions) {
+        this.jvmOptions = jvmOptions;
         this.spec = spec;
         this.layout = spec.layout();
         this.distribution = distribution;
@@ -42,7 +51,13 @@ public final class ApacheCluster implements AutoCloseable {
 
     /** Starts the processes, and waits until all brokers are registered and one of them is the master. */
     public static ApacheCluster start(ApacheSpec spec, Distribution distribution, Await await) {
-        ApacheCluster cluster = new ApacheCluster(spec, distribution, await);
+        return start(spec, distribution, await, QUICK_START);
+    }
+
+    /** Starts the processes with these options for the heap, the collector and the compiler. */
+    public static ApacheCluster start(
+            ApacheSpec spec, Distribution distribution, Await await, List<String> jvmOptions) {
+        ApacheCluster cluster = new ApacheCluster(spec, distribution, await, jvmOptions);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::killAll));
         boolean started = false;
         try {
@@ -84,12 +99,11 @@ public final class ApacheCluster implements AutoCloseable {
     }
 
     private Daemon.Starting launch(String process, String mainClass) {
+        return launch(process, layout.mode().peer(), mainClass, "-c");
+    }
+
+    private Daemon.Starting launch(String process, String peer, String mainClass, String fileOption) {
         List<String> options = new ArrayList<>(List.of(
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
                 "-Djava.net.preferIPv4Stack=true",
                 "--add-opens=java.base/java.net=ALL-UNNAMED",
                 // 4.9 predates the Java module system.
@@ -98,11 +112,26 @@ public final class ApacheCluster implements AutoCloseable {
                 "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
                 // Without an address, RocketMQ asks a host on the internet for one.
                 "-Drocketmq.namesrv.addr=" + spec.namesrvAddress()));
+        options.addAll(jvmOptions);
         options.addAll(layout.directoryOptions(process));
-        List<String> arguments = List.of(mainClass, "-c", spec.file(process).toString());
-        return daemon(process)
-                .start(JavaCommand.of(
-                        options, distribution.peerWithPrograms(layout.mode().peer()), LAUNCHER, arguments));
+        List<String> arguments =
+                List.of(mainClass, fileOption, spec.file(process).toString());
+        return daemon(process).start(JavaCommand.of(options, distribution.peerWithPrograms(peer), LAUNCHER, arguments));
+    }
+
+    /** Starts the proxy for gRPC clients, and returns its address. */
+    public String startProxy() {
+        launch(ApacheLayout.PROXY, ApacheLayout.PROXY, ApacheLayout.PROXY_MAIN, "-pc")
+                .awaitReady(ApacheLayout.PROXY_READY_LINE, TIMEOUT, await);
+        return layout.proxyAddress();
+    }
+
+    /** Returns the process ids of the brokers and the proxy. */
+    public List<Long> processIds() {
+        return Stream.concat(layout.nodes().mapToObj(ApacheLayout::nodeName), Stream.of(ApacheLayout.PROXY))
+                .flatMap(name -> daemon(name).process().stream())
+                .map(ProcessHandle::pid)
+                .toList();
     }
 
     private Daemon daemon(String process) {
@@ -162,6 +191,7 @@ public final class ApacheCluster implements AutoCloseable {
     }
 
     private void killAll() {
+        daemon(ApacheLayout.PROXY).kill();
         killBrokers();
         daemon(ApacheLayout.NAMESERVER).kill();
     }

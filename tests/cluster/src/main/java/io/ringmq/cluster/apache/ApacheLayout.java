@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * port of                            is
  * nameserver                         basePort + 50
  * controller, in the nameserver      basePort + 51
+ * proxy, gRPC                        basePort + 52
+ * proxy, remoting                    basePort + 53
  * node i, clients, "fast" listener   basePort + 10 i      (always two below the other)
  * node i, clients                    basePort + 10 i + 2
  * node i, replication (HA)           basePort + 10 i + 3
@@ -30,12 +32,18 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort, Placemen
     public static final String NAMESERVER = "namesrv";
     public static final String NAMESERVER_MAIN = "org.apache.rocketmq.namesrv.NamesrvStartup";
     public static final String BROKER_MAIN = "org.apache.rocketmq.broker.BrokerStartup";
+    public static final String PROXY = "rocketmq-proxy";
+    public static final String PROXY_MAIN = "org.apache.rocketmq.proxy.ProxyStartup";
+    public static final String PROXY_READY_LINE = "startup successfully";
+
     /** The line that both servers print when they are ready. */
     public static final String READY_LINE = "boot success";
 
     private static final int PORTS_PER_NODE = 10;
     private static final int NAMESRV = 50;
     private static final int CONTROLLER = 51;
+    private static final int PROXY_GRPC = 52;
+    private static final int PROXY_REMOTING = 53;
     private static final int CLIENTS = 2;
     private static final int HA = 3;
     private static final int DLEDGER = 4;
@@ -53,7 +61,10 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort, Placemen
     public List<Integer> ports() {
         Stream<Integer> nodePorts = nodes().boxed()
                 .flatMap(node -> Stream.of(0, CLIENTS, HA, DLEDGER).map(offset -> port(node, offset)));
-        return Stream.concat(Stream.of(basePort + NAMESRV, basePort + CONTROLLER), nodePorts)
+        return Stream.concat(
+                        Stream.of(NAMESRV, CONTROLLER, PROXY_GRPC, PROXY_REMOTING)
+                                .map(offset -> basePort + offset),
+                        nodePorts)
                 .toList();
     }
 
@@ -106,6 +117,18 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort, Placemen
                 controllerDLegerSelfId=n0
                 controllerStorePath=%s
                 """.formatted(controllerAddress(), dataDir.resolve(NAMESERVER).resolve("controller"));
+    }
+
+    public String proxyAddress() {
+        return "127.0.0.1:" + (basePort + PROXY_GRPC);
+    }
+
+    /** The settings of the proxy, in JSON. It has none for the address to listen on. */
+    public String proxySettings() {
+        return """
+                {"rocketMQClusterName": "%s", "proxyMode": "cluster", "namesrvAddr": "%s",
+                 "grpcServerPort": %d, "remotingListenPort": %d, "localServeAddr": "127.0.0.1"}
+                """.formatted(CLUSTER, namesrvAddress(), basePort + PROXY_GRPC, basePort + PROXY_REMOTING);
     }
 
     /** Lines of a broker's properties file. A later line for the same key replaces one of these. */

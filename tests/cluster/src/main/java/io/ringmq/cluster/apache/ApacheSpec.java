@@ -77,6 +77,7 @@ public record ApacheSpec(
     void save() throws IOException {
         Files.createDirectories(dir);
         Files.writeString(file(ApacheLayout.NAMESERVER), layout.nameserverSettings());
+        Files.writeString(file(ApacheLayout.PROXY), layout.proxySettings());
         List<String> lines = new ArrayList<>(SMALL.lines().toList());
         lines.add("namesrvAddr=" + namesrvAddress);
         if (accessControl) {
