@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by scripts/bench, after toolchain.sh: fetches the servers of peer systems when a benchmark first names them.
+# Sourced by scripts/bench and scripts/test, after toolchain.sh: fetches the servers of peer systems when they are first needed.
 
 # ensure_peers ARGS...: fetches the missing peers that a command line names. compare-all without names means all peers.
 ensure_peers() {

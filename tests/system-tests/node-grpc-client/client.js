@@ -8,11 +8,22 @@
 const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { crc32 } = require('@node-rs/crc32');
-const { ConsumeResult, FilterExpression, Producer, PushConsumer, SimpleConsumer } = require('rocketmq-client-nodejs');
+const {
+  ConsumeResult,
+  ConsumeResultSuspend,
+  FilterExpression,
+  LitePushConsumerBuilder,
+  OffsetOption,
+  Producer,
+  PushConsumer,
+  SimpleConsumer,
+} = require('rocketmq-client-nodejs');
 const { FilterType, TransactionResolution } = require('rocketmq-client-nodejs/proto/apache/rocketmq/v2/definition_pb');
 
 const ID_PROPERTY = 'systest_id';
 const LONG_POLL_MS = 5000;
+const SLOW_MS = 3000;
+const SUSPENSION_MS = 2000;
 
 function optionsOf(words) {
   const options = {};
@@ -39,6 +50,7 @@ const producers = new Map();
 const consumers = new Map();
 const timed = new Map();
 const received = new Map();
+const suspended = new Set();
 let release;
 const released = new Promise(resolve => (release = resolve));
 
@@ -63,7 +75,7 @@ function report(name, message) {
   });
 }
 
-function compose({ topic, id, tag, group, at, priority, n, fate, outcome }) {
+function compose({ topic, id, tag, group, lite, at, priority, n, fate, outcome }) {
   const properties = Object.entries({ [ID_PROPERTY]: id, n, fate, outcome }).filter(([, value]) => value);
   return {
     topic,
@@ -72,6 +84,7 @@ function compose({ topic, id, tag, group, at, priority, n, fate, outcome }) {
     properties: new Map(properties),
     body: Buffer.from(`body of ${id}`),
     messageGroup: group,
+    liteTopic: lite,
     deliveryTimestamp: at && new Date(Number(at)),
     priority: priority && Number(priority),
   };
@@ -93,6 +106,31 @@ async function consume(options, message) {
   emit('left', { name: options.name, id: idOf(message), since });
   return fate === 'fail' ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
 }
+
+async function consumeLite(name, message) {
+  const since = Date.now();
+  const fields = { name, lite: message.liteTopic, id: idOf(message) };
+  emit('consumed', { ...fields, offset: message.offset, attempt: message.deliveryAttempt });
+  const fate = message.properties.get('fate');
+  if (fate === 'slow') {
+    await sleep(SLOW_MS);
+  }
+  emit('left', { ...fields, since });
+  if (fate === 'suspend' && !suspended.has(`${name}/${fields.id}`)) {
+    suspended.add(`${name}/${fields.id}`);
+    return ConsumeResultSuspend.of(SUSPENSION_MS);
+  }
+  return fate === 'fail' ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
+}
+
+const starts = {
+  last: () => OffsetOption.LAST_OFFSET,
+  min: () => OffsetOption.MIN_OFFSET,
+  max: () => OffsetOption.MAX_OFFSET,
+  offset: OffsetOption.ofOffset,
+  tail: OffsetOption.ofTailN,
+  time: OffsetOption.ofTimestamp,
+};
 
 const commands = {
   async producer({ topic }) {
@@ -148,6 +186,33 @@ const commands = {
 
   async hide({ name, id, 'invisible-ms': invisibleMs }) {
     await consumers.get(name).changeInvisibleDuration(received.get(`${name}/${id}`), Number(invisibleMs));
+  },
+
+  async 'lite-push'({ name, group, topic }) {
+    const consumer = await new LitePushConsumerBuilder()
+      .setClientConfiguration(configuration)
+      .setConsumerGroup(group)
+      .bindTopic(topic)
+      .setMessageListener({ consume: message => consumeLite(name, message) })
+      .build();
+    consumers.set(name, consumer);
+  },
+
+  async 'lite-subscribe'({ name, lite, start }) {
+    const [kind, value] = start?.split(':') ?? [];
+    await consumers.get(name).subscribeLite(lite, kind && starts[kind](Number(value)));
+  },
+
+  async 'lite-unsubscribe'({ name, lite }) {
+    await consumers.get(name).unsubscribeLite(lite);
+  },
+
+  async 'lite-set'({ name }) {
+    return [...consumers.get(name).getLiteTopicSet()].sort().join(',');
+  },
+
+  async 'lite-close'({ name }) {
+    await consumers.get(name).close();
   },
 };
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /**
  * A line for each subcommand of {@code mqadmin} 5.5.0 and what it prints, in the order in which they are tried. Words in
  * braces stand for what {@link AdminToolsIT} knows: {@code {leader}}, {@code {follower}}, {@code {namesrv}}, {@code {dir}}
- * for files, {@code {client}} of the consumer, and {@code {unique}}, {@code {offset}}, {@code {queue}} and {@code {at}} of
+ * for files, {@code {client}} of the consumer, {@code {lite}} of the lite consumer, and {@code {unique}}, {@code {offset}}, {@code {queue}} and {@code {at}} of
  * a message.
  */
 final class AdminCommands {
@@ -61,7 +61,7 @@ final class AdminCommands {
                         elsewhere(),
                         controller(),
                         access(),
-                        light())
+                        lite())
                 .flatMap(List::stream);
     }
 
@@ -234,13 +234,17 @@ final class AdminCommands {
                 unknown("copyAcl -f {leader} -t {leader}", 3010));
     }
 
-    private static List<Use> light() {
+    private static List<Use> lite() {
         return List.of(
-                unknown("getBrokerLiteInfo -b {leader}", 200_074),
-                prints("getParentTopicInfo -p tools", "[ring-0] error."),
-                prints("getLiteTopicInfo -p tools -l light", "[ring-0] error."),
-                prints("getLiteClientInfo -p tools -g tools-group -c {client}", "[ring-0] error."),
-                prints("getLiteGroupInfo -p tools -g tools-group", "[ring-0] error."),
-                prints("triggerLiteDispatch -p tools -g tools-group", "error"));
+                works("updateTopic -c RingMQ -t chats -a +message.type=LITE", "create topic to {leader} success"),
+                works("updateSubGroup -c RingMQ -g chats-group --attributes +lite.bind.topic=chats", "success"),
+                works("getBrokerLiteInfo -b {leader} -d", "RingMQ", "\"rooms\":-1", "\"rooms\":[\"rooms-group\"]"),
+                works("getParentTopicInfo -p chats", "chats-group"),
+                works("getLiteTopicInfo -p rooms -l lobby -s", "ring-0", "@rooms-group"),
+                works("getLiteClientInfo -p rooms -g rooms-group -c {lite} -s", "Lite Topics: [lobby]"),
+                works("getLiteGroupInfo -p rooms -g rooms-group", "Total Lag Count: 2", "lobby"),
+                works("getLiteGroupInfo -p rooms -g rooms-group -l lobby", "ring-0", "Total Lag Count: 2"),
+                works("triggerLiteDispatch -p rooms -g rooms-group", "dispatched"),
+                prints("getParentTopicInfo -p tools", "[ring-0] error."));
     }
 }

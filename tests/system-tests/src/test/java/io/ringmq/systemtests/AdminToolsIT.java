@@ -42,12 +42,15 @@ class AdminToolsIT {
     private static final int QUEUES = 4;
 
     /** The tools are given the leader's address, so the test must keep the leader from changing. */
-    private final ClusterHarness harness = ClusterHarness.start("admin-tools", ClusterHarness::calm);
+    private final ClusterHarness harness =
+            ClusterHarness.start("admin-tools", spec -> ClusterHarness.calm(spec.withGrpc()));
 
     private final LocalCluster cluster = harness.cluster();
     private final StockClient stock = harness.stock(StockVersion.V5_5_0);
     private final AdminProgram mqadmin = AdminProgram.mqadmin(stock, cluster.await());
     private final AdminProgram client = AdminProgram.client(stock, cluster.await());
+    private final GrpcProgram lite =
+            GrpcProgram.java(cluster.spec().dir(), cluster.spec().grpcEndpoints(), cluster.await());
     private final EventLog produced = new EventLog();
     private EventProcess consumer;
     private EventProcess producer;
@@ -85,10 +88,26 @@ class AdminToolsIT {
                 "{namesrv}", cluster.spec().namesrvAddress(),
                 "{dir}", dir.toAbsolutePath().toString(),
                 "{client}", clientId(),
+                "{lite}", subscribeToLiteTopic(),
                 "{unique}", sent.get(0).get("msgId"),
                 "{offset}", sent.get(0).get("offsetMsgId"),
                 "{queue}", sent.get(0).get("queue"),
                 "{at}", sent.get(0).get("offset"));
+    }
+
+    /** Leaves two messages unread in a lite topic, and returns the client id of its subscriber. */
+    private String subscribeToLiteTopic() {
+        LiteCatalog catalog = LiteCatalog.of(cluster);
+        catalog.parent("rooms");
+        catalog.group("rooms-group", "rooms");
+        lite.call("producer", "topic", "rooms");
+        lite.call("lite-simple", "name", "idle", "group", "rooms-group", "topic", "rooms");
+        lite.call("lite-subscribe", "name", "idle", "lite", "lobby");
+        List.of(0, 1).forEach(id -> lite.call("send", "topic", "rooms", "id", id, "lite", "lobby"));
+        String output = mqadmin.run("getLiteTopicInfo -p rooms -l lobby -s");
+        Matcher id = Pattern.compile("\\[(\\S+)@rooms-group]").matcher(output);
+        assertTrue(id.find(), output);
+        return id.group(1);
     }
 
     private long committed() {
@@ -108,6 +127,7 @@ class AdminToolsIT {
         client.close();
         consumer.close();
         producer.close();
+        lite.close();
         harness.close();
     }
 

@@ -3,9 +3,13 @@ package io.ringmq.systemtests;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ringmq.cluster.process.Await;
+import io.ringmq.cluster.process.Distribution;
 import io.ringmq.cluster.process.Event;
 import io.ringmq.cluster.process.EventLog;
 import io.ringmq.cluster.process.EventProcess;
+import io.ringmq.cluster.process.Signal;
+import io.ringmq.cluster.stock.StockClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,15 @@ final class GrpcProgram implements AutoCloseable {
         this.library = library;
         this.await = await;
         this.process = launch.apply(this::onEvent);
+    }
+
+    /** Starts the newest Java client, without a user, and with its logs below a directory. */
+    static GrpcProgram java(Path dir, String endpoints, Await await) {
+        GrpcLibrary library = GrpcLibrary.JAVA_5_2_2;
+        StockClient client = new StockClient(
+                Distribution.fromSystemProperty(), library, "none", dir.resolve(library.toString()), "256m");
+        return new GrpcProgram(
+                library, await, events -> client.start("StockGrpcClient", events, "--endpoints", endpoints));
     }
 
     private void onEvent(Event event) {
@@ -108,6 +121,13 @@ final class GrpcProgram implements AutoCloseable {
 
     void awaitIds(String name, List<String> ids) {
         process.until(name + " to get " + ids, TIMEOUT, await, () -> ids(name).containsAll(ids));
+    }
+
+    /** Kills the process after reading all events that it has written. */
+    void kill() {
+        process.signal(Signal.STOP);
+        await.pause(Duration.ofSeconds(1));
+        close();
     }
 
     @Override

@@ -82,6 +82,10 @@ final class Events implements AutoCloseable {
         out.println(line.append('}'));
     }
 
+    void flush() {
+        out.flush();
+    }
+
     /** Returns when standard input ends, which is how the parent process requests a graceful shutdown. */
     static void awaitEndOfInput(InputStream in) throws IOException {
         byte[] ignored = new byte[64];

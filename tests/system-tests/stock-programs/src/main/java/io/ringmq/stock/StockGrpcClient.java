@@ -31,6 +31,7 @@ import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.apis.producer.SendReceipt;
 import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one call of {@code rocketmq-client-java} for each line of standard input, each on a thread of its own. Clients have their default
@@ -41,7 +42,7 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
  *
  * <pre>
  * producer  topic                          starts the producer of a topic
- * send      topic id, and any of tag group at priority fate; the result is the message id
+ * send      topic id, and any of tag group lite at priority fate; the result is the message id
  *           outcome commit|rollback        in a transaction, which is left to the check unless end is true
  * recall    topic id                       the result is the message id
  * push      name group topic [tags|sql]    starts a push consumer, whose listener takes work-ms
@@ -50,6 +51,7 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
  * receive   name max invisible-ms          the result is the ids, joined by commas
  * ack       name id
  * hide      name id invisible-ms
+ * lite-...                                 see {@link LiteConsumers}
  * </pre>
  *
  * <p>Events: {@code consumed} when a consumer gets a message, with name, id, msgId, tag, keys, group, n, attempt and bodyCrc; {@code left}
@@ -66,6 +68,7 @@ final class StockGrpcClient {
     private final Map<String, SendReceipt> timed = new ConcurrentHashMap<>();
     private final Map<String, MessageView> received = new ConcurrentHashMap<>();
     private final CountDownLatch released = new CountDownLatch(1);
+    private @Nullable LiteConsumers lite;
 
     private StockGrpcClient(Options options, Events events) {
         ClientConfigurationBuilder builder =
@@ -104,6 +107,9 @@ final class StockGrpcClient {
     }
 
     private String run(String command, Options options) throws ClientException {
+        if (command.startsWith("lite-")) {
+            return lite().run(command, options);
+        }
         switch (command) {
             case "send" -> {
                 return send(options);
@@ -123,6 +129,13 @@ final class StockGrpcClient {
             default -> throw new IllegalArgumentException("unknown command " + command);
         }
         return "";
+    }
+
+    private synchronized LiteConsumers lite() {
+        if (lite == null) {
+            lite = new LiteConsumers(configuration, events);
+        }
+        return lite;
     }
 
     private void startProducer(String topic) throws ClientException {
@@ -174,6 +187,7 @@ final class StockGrpcClient {
         }
         options.ifGiven("tag", message::setTag);
         options.ifGiven("group", message::setMessageGroup);
+        options.ifGiven("lite", name -> message.setLiteTopic(name));
         options.ifGiven("at", at -> message.setDeliveryTimestamp(Long.parseLong(at)));
         options.ifGiven("priority", priority -> message.setPriority(Integer.parseInt(priority)));
         return message.build();
