@@ -10,8 +10,8 @@ classes_of() {
   case "$1" in
     upgrades) echo UpgradeIT StoreUpgradeIT ;;
     backup) echo BackupIT BackupFaultsIT RestoreRateIT SecondSiteIT S3StoresIT ArchiveIT ArchiveDrainIT ;;
-    migration) echo MigrationIT LargeMigrationIT BesideApacheIT SdkInteropIT ;;
-    matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT ;;
+    migration) echo MigrationIT LargeMigrationIT BesideApacheIT SdkInteropIT ApacheLiteTopicsIT LiteRateIT ;;
+    matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT LiteFaultsIT ;;
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
     security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT BasicAuthenticationIT ;;

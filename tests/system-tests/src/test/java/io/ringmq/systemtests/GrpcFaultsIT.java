@@ -136,7 +136,7 @@ class GrpcFaultsIT {
     }
 
     /** Beside all these clients a node may take longer to start than other tests allow. */
-    private static void startDeadNodes(LocalCluster cluster) {
+    static void startDeadNodes(LocalCluster cluster) {
         List<Integer> dead = cluster.deadNodes();
         dead.forEach(cluster::launchNode);
         cluster.await()
