@@ -23,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -59,6 +60,10 @@ class UpgradeIT {
         boolean needsFinalize() {
             return level < LATEST_LEVEL;
         }
+
+        boolean hasGrpc() {
+            return level >= WITH_BACKUPS.level;
+        }
     }
 
     @Test
@@ -84,7 +89,8 @@ class UpgradeIT {
     private static void thereAndBackAndThereAgainLosesNothing(Release release)
             throws IOException, InterruptedException {
         Await await = new Await(Clock.systemUTC());
-        ClusterSpec spec = Ports.next(ClusterSpec.defaults(ClusterHarness.directory("upgrade", await))
+        ClusterSpec usual = ClusterSpec.defaults(ClusterHarness.directory("upgrade", await));
+        ClusterSpec spec = Ports.next((release.hasGrpc() ? usual.withGrpc() : usual)
                 .withBrokerKey("segmentBytes", "8MiB")
                 .withBrokerKey("transactionCheckInterval", "5000"));
         Path file = spec.dir().resolve("history.txt");
@@ -137,7 +143,10 @@ class UpgradeIT {
             if (earlier.needsFinalize()) {
                 assertRefused(admin.run("finalize", "--yes"), "upgrade all nodes first");
             }
+            checkLiteTopics(LiteUpgrade::assertRefused);
             lead(2);
+            checkLiteTopics(LiteUpgrade::assertRefused);
+            checkLiteTopics(LiteUpgrade::assertGroupIsRefused);
             copy(1, old);
             if (earlier.needsFinalize()) {
                 assertRefused(admin.run("finalize"), "runs " + earlier.inRefusal);
@@ -145,6 +154,12 @@ class UpgradeIT {
             // Until the next version is set, this build has the same name as the last release.
             String nodes = earlier.inStatus.equals(THIS_BUILD) ? " (n0, n1, n2)" : " (n0, n1)";
             assertTrue(admin.run("status").out().contains(earlier.inStatus + nodes));
+        }
+
+        private void checkLiteTopics(Consumer<LiteUpgrade> check) {
+            if (earlier.hasGrpc()) {
+                check.accept(new LiteUpgrade(current, 2));
+            }
         }
 
         private static void assertRefused(Outcome outcome, String reason) {
@@ -166,6 +181,7 @@ class UpgradeIT {
             restartNameserver(current);
             assertTrue(admin.untilDone("finalize", "--yes").out().contains("ring-0 has"));
             assertTrue(admin.run("status").out().contains("ring-0 has feature level " + LATEST_LEVEL + "\n"));
+            checkLiteTopics(LiteUpgrade::assertWorks);
             assertHealthy();
             if (earlier.needsFinalize()) {
                 assertOldReleaseRefusesTheData();
