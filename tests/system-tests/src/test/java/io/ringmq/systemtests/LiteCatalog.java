@@ -113,7 +113,7 @@ record LiteCatalog(ClusterView view, List<String> brokers, Await await) {
         return body(request).contains("\"totalLagCount\":0");
     }
 
-    /** Returns the ids of the first dead letters of a group, from their bodies. */
+    /** Returns the distinct ids of the first dead letters of a group, from their bodies. */
     List<String> deadLetters(String group) {
         Map<String, String> fields = Map.of(
                 "consumerGroup",
@@ -139,6 +139,7 @@ record LiteCatalog(ClusterView view, List<String> brokers, Await await) {
         return BODY.matcher(body(Command.request(RequestCode.PULL_MESSAGE, fields)))
                 .results()
                 .map(found -> found.group(1))
+                .distinct()
                 .toList();
     }
 

@@ -70,7 +70,8 @@ final class LiteScenarios {
                 anyClient("rewind-eviction", LiteScenarios::rewindOnEviction, "[0 1 2]"),
                 anyClient("rewind-unsubscribe", LiteScenarios::rewindOnUnsubscribe, "[0 1 0 1 2]"),
                 anyClient("suspend", LiteScenarios::suspend, "[0 0 1] paused").inApache("[0 0@2 1@2] paused"),
-                anyClient("dead-letter", LiteScenarios::deadLetter, "[0 0@2 0@3 1] dead [chat0], finished"),
+                anyClient("dead-letter", LiteScenarios::deadLetter, "[0 0@2 0@3 1] dead [chat0], finished")
+                        .inApache("[0 0@2 0@3 1] dead [chat0], unfinished"),
                 anyClient("everywhere", LiteScenarios::parentEverywhere, "[0 1 2 3 4 5]"),
                 javaOnly("quota", LiteScenarios::quota, "42902, after a removal accepted"),
                 javaOnly("bad-name", LiteScenarios::badName, "send 40020, long 40020, subscribe 40020"),

@@ -12,15 +12,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResultSuspend;
 import org.apache.rocketmq.client.apis.consumer.LitePushConsumer;
+import org.apache.rocketmq.client.apis.consumer.LitePushConsumerBuilder;
 import org.apache.rocketmq.client.apis.consumer.LiteSimpleConsumer;
 import org.apache.rocketmq.client.apis.consumer.OffsetOption;
 import org.apache.rocketmq.client.apis.message.MessageView;
+import org.apache.rocketmq.client.java.impl.consumer.LitePushConsumerImpl;
 import org.apache.rocketmq.client.java.message.MessageViewImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,7 @@ final class LiteConsumers {
     private static final Duration INVISIBLE = Duration.ofSeconds(25);
     private static final int BATCH = 16;
     private static final long PAUSE_MS = 200;
+    private static final long FIRST_ASSIGNMENT_MS = 1_000;
 
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final ClientConfiguration configuration;
@@ -96,12 +100,39 @@ final class LiteConsumers {
     private void startPush(String name, Options options) throws ClientException {
         pushing.put(
                 name,
-                provider.newLitePushConsumerBuilder()
+                startReceiving(provider.newLitePushConsumerBuilder()
                         .setClientConfiguration(configuration)
                         .setConsumerGroup(options.required("group"))
                         .bindTopic(options.required("topic"))
-                        .setMessageListener(message -> consume(name, message))
-                        .build());
+                        .setMessageListener(message -> consume(name, message))));
+    }
+
+    /**
+     * Starts a push consumer that receives. In release 5.2.2 one that gets its assignment before the response to its first set of
+     * subscriptions never does, which can happen with any server that needs more than a second for that response.
+     */
+    static LitePushConsumer startReceiving(LitePushConsumerBuilder builder) throws ClientException {
+        while (true) {
+            long startedMs = System.currentTimeMillis();
+            LitePushConsumer consumer = builder.build();
+            if (System.currentTimeMillis() - startedMs < FIRST_ASSIGNMENT_MS || beginsToReceive(consumer)) {
+                return consumer;
+            }
+            try {
+                consumer.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private static boolean beginsToReceive(LitePushConsumer consumer) {
+        AtomicLong receives = ((LitePushConsumerImpl) consumer).getReceptionTimes();
+        long deadlineMs = System.currentTimeMillis() + 3 * FIRST_ASSIGNMENT_MS;
+        while (receives.get() == 0 && System.currentTimeMillis() < deadlineMs) {
+            sleep(PAUSE_MS);
+        }
+        return receives.get() > 0;
     }
 
     private void startSimple(String name, Options options) throws ClientException {

@@ -102,7 +102,7 @@ final class StockLiteLoad {
     /** Starts a push consumer that is stuck in its first message, because Apache's proxy 5.5.0 refuses simple ones. */
     private void subscribeWithoutReceiving() throws ClientException {
         Semaphore never = new Semaphore(0);
-        LitePushConsumer idle = provider.newLitePushConsumerBuilder()
+        LitePushConsumer idle = LiteConsumers.startReceiving(provider.newLitePushConsumerBuilder()
                 .setClientConfiguration(configuration)
                 .setConsumerGroup(LITE)
                 .bindTopic(LITE)
@@ -110,20 +110,18 @@ final class StockLiteLoad {
                 .setMessageListener(message -> {
                     never.acquireUninterruptibly();
                     return ConsumeResult.SUCCESS;
-                })
-                .build();
+                }));
         for (int name = 0; name < names; name++) {
             idle.subscribeLite(liteTopic(name));
         }
     }
 
     private void startConsumer(int first, int step) throws ClientException {
-        LitePushConsumer consumer = provider.newLitePushConsumerBuilder()
+        LitePushConsumer consumer = LiteConsumers.startReceiving(provider.newLitePushConsumerBuilder()
                 .setClientConfiguration(configuration)
                 .setConsumerGroup(FLOW)
                 .bindTopic(FLOW)
-                .setMessageListener(this::consume)
-                .build();
+                .setMessageListener(this::consume));
         for (int name = first; name < names; name += step) {
             consumer.subscribeLite(liteTopic(name), OffsetOption.MIN_OFFSET);
         }
