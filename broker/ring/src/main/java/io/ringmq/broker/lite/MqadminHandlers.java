@@ -97,7 +97,7 @@ final class MqadminHandlers {
         on(table, RequestCode.GET_PARENT_TOPIC_INFO, this::parent);
         on(table, RequestCode.GET_LITE_TOPIC_INFO, this::topic);
         on(table, RequestCode.GET_LITE_CLIENT_INFO, this::client);
-        on(table, RequestCode.GET_LITE_GROUP_INFO, this::group);
+        on(table, RequestCode.GET_LITE_GROUP_INFO, request -> countedOnce(group(request)));
         table.on(RequestCode.TRIGGER_LITE_DISPATCH, (request, responder) -> {
             LiteGroup unused = boundGroup(request);
             responder.reply(request.reply(
@@ -245,6 +245,21 @@ final class MqadminHandlers {
                         .limit(top)
                         .toList(),
                 oldest.stream().limit(top).toList());
+    }
+
+    /** The tool adds up the lag of all broker names in a route, so the follower behind the standby name reports none. */
+    private GroupInfo countedOnce(GroupInfo info) {
+        return ring.proposals().isLeader()
+                ? info
+                : new GroupInfo(
+                        info.group,
+                        info.parentTopic,
+                        info.liteTopic,
+                        info.earliestUnconsumedTimestamp,
+                        0,
+                        info.liteTopicOffsetWrapper,
+                        List.of(),
+                        List.of());
     }
 
     private LagInfo lag(LiteGroup group, LiteTopic topic) {
