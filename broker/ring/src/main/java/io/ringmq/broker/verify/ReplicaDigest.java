@@ -49,9 +49,11 @@ final class ReplicaDigest {
                 continue;
             }
             // A replica of an earlier release has no such part.
-            boolean exists = family == Family.ARCHIVE
-                    ? ArchiveState.isUsedIn(state)
-                    : !family.isCreatedLazily() || FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_3;
+            boolean exists = switch (family) {
+                case ARCHIVE -> ArchiveState.isUsedIn(state);
+                case LITE -> FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_5;
+                default -> !family.isCreatedLazily() || FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_3;
+            };
             if (exists) {
                 todo.add(new FamilyDigest(family, mark.fromOffset(), state));
             }
