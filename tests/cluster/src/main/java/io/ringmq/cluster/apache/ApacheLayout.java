@@ -123,11 +123,15 @@ public record ApacheLayout(ApacheMode mode, Path dataDir, int basePort, Placemen
         return "127.0.0.1:" + (basePort + PROXY_GRPC);
     }
 
-    /** The settings of the proxy, in JSON. It has none for the address to listen on. */
+    /**
+     * The settings of the proxy, in JSON. It has none for the address to listen on. By default it makes a consumer of lite topics pause
+     * when 100 of its messages are unacknowledged.
+     */
     public String proxySettings() {
         return """
                 {"rocketMQClusterName": "%s", "proxyMode": "cluster", "namesrvAddr": "%s",
-                 "grpcServerPort": %d, "remotingListenPort": %d, "localServeAddr": "127.0.0.1"}
+                 "grpcServerPort": %d, "remotingListenPort": %d, "localServeAddr": "127.0.0.1",
+                 "maxLiteRenewNumPerChannel": 2000}
                 """.formatted(CLUSTER, namesrvAddress(), basePort + PROXY_GRPC, basePort + PROXY_REMOTING);
     }
 
