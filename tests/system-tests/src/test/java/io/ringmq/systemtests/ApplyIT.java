@@ -157,7 +157,13 @@ class ApplyIT {
 
         String less =
                 sample.replace("  no:\n", "").replaceAll("(?m)^.*(Group:billing|bytesOut|deleteWhen|audit).*\n", "");
-        assertEquals(MATCHES, shell.ok(apply(less)));
+        assertTrue(shell.ok(apply(less)).contains("still has rules"));
+        shell.fails(3, apply(less) + " --check");
+        shell.ok(apply(less) + " --prune-rules --yes");
+        assertEquals(MATCHES, shell.ok(apply(less) + " --check"));
+        assertTrue(shell.run(apply("topics: {zero: {queues: 0}}") + " --check", "")
+                .out()
+                .contains("has no queues"));
         shell.fails(1, apply(less) + " --prune", loss, "3 retained messages of topic no");
         assertEquals(3, shell.json("topic describe no").get("messages").asInt());
         assertEquals(

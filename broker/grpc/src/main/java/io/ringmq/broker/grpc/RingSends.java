@@ -128,7 +128,9 @@ final class RingSends {
                         Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
                         "topic " + sent.getTopic().getName() + " accepts messages of the types " + accepted
                                 + ", and this one is " + message.type()
-                                + ": use another topic, or change its attribute message.type");
+                                + (message.type() == MessageType.LITE || accepted.contains(MessageType.LITE)
+                                        ? ": a message names a lite topic if, and only if, its topic is a parent"
+                                        : ": use another topic, or change its attribute message.type"));
             }
             messages.add(message);
         }

@@ -65,6 +65,7 @@ public sealed interface LiteCommand extends StateCommand {
             return Math.max(topic.start, Math.min(wanted, topic.end));
         }
 
+        @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the log format
         PayloadWriter write(PayloadWriter out) {
             return out.putByte(kind.ordinal()).putLong(number);
         }
@@ -90,6 +91,7 @@ public sealed interface LiteCommand extends StateCommand {
         }
 
         @Override
+        @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the log format
         public void write(PayloadWriter out) {
             out.putInt(parentId).putText(group).putText(clientId).putByte(action.ordinal());
             writeNames(start.write(out).putLong(ringMs), names);

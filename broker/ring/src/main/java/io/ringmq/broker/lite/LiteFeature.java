@@ -55,7 +55,28 @@ public final class LiteFeature implements Feature {
 
     /** Returns the operation that changes subscriptions, on any node. It reads the store, so it must run on a worker thread. */
     public Operation<SubscriptionRequest, SubscriptionRequest.Result> subscribe() {
-        return ring.forwarder().forward(RequestCode.SYNC_LITE_SUBSCRIPTIONS, subscriptions, new SubscriptionWire());
+        Operation<SubscriptionRequest, SubscriptionRequest.Result> atLeader =
+                ring.forwarder().forward(RequestCode.SYNC_LITE_SUBSCRIPTIONS, subscriptions, new SubscriptionWire());
+        return (call, request, outcome) -> {
+            if (isFirstEmptySet(request)) {
+                outcome.done(new SubscriptionRequest.Result(List.of()));
+            } else {
+                atLeader.run(call, request, outcome);
+            }
+        };
+    }
+
+    /**
+     * Returns whether a request is the empty set with which a client starts. Apache's Java client 5.2.2 never receives if
+     * that waits for a second, as it would in an election. A replica that lags only leaves a removal to the next set.
+     */
+    private boolean isFirstEmptySet(SubscriptionRequest request) {
+        LiteGroup group = lite.group(request.group());
+        return request.kind() == SubscriptionRequest.Kind.REPLACE
+                && request.names().isEmpty()
+                && group != null
+                && group.parent().name().equals(request.topic())
+                && !group.byClientId.containsKey(request.clientId());
     }
 
     /** Returns whether this replica knows a topic as a parent of lite topics. */

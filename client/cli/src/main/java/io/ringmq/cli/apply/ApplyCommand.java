@@ -53,6 +53,11 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--prune", description = "delete what the files do not list, in the sections that they have")
     private boolean prune;
 
+    @Option(
+            names = "--prune-rules",
+            description = "delete only the rules and quotas that a listed user, topic or group lacks")
+    private boolean pruneRules;
+
     @Option(names = "--keep-secrets", description = "neither read nor change the secrets of existing users")
     private boolean keepSecrets;
 
@@ -97,6 +102,7 @@ public final class ApplyCommand implements Callable<Integer> {
         AdminKey key = connection.key(session.settings());
         Plan.Choices choices = new Plan.Choices(
                 prune,
+                pruneRules,
                 user == null ? null : user.accessKey(),
                 keepSecrets ? null : new SecretComparison(key == null ? null : new SecretCipher(key)));
         return connection.run(session, context -> apply(context, () -> plan(context, declared, choices)));
@@ -123,18 +129,24 @@ public final class ApplyCommand implements Callable<Integer> {
         if (check || changes.isEmpty()) {
             session.output()
                     .done(
-                            changes.isEmpty() ? "The cluster matches the files." : "The files need " + count + ".",
+                            changes.isEmpty() ? verdict(report.plan()) : "The files need " + count + ".",
                             report.toFields().with("applied", false));
-            return changes.isEmpty() ? 0 : CliException.NOT_YET;
+            return changes.isEmpty() && !(check && report.plan().surplusRules() > 0) ? 0 : CliException.NOT_YET;
         }
         confirm(report.risks().toConfirm());
         new PlanRunner(context, wait.toMillis()).run(changes);
         verify(context.retry(wait.toMillis(), planner));
         session.output()
                 .done(
-                        "Made " + count + ". The cluster matches the files.",
+                        "Made " + count + ". " + verdict(report.plan()),
                         report.toFields().with("applied", true));
         return 0;
+    }
+
+    private static String verdict(Plan plan) {
+        return plan.surplusRules() == 0
+                ? "The cluster matches the files."
+                : "The cluster still has rules or quotas that the files lack; --prune-rules deletes them.";
     }
 
     private void confirm(int risky) {

@@ -41,11 +41,15 @@ final class Plan {
     /**
      * How a command compares.
      *
+     * @param prunesRules whether to delete the rules and quotas that a listed user, topic or group lacks
      * @param self the user as whom the command runs; null for none
      * @param secrets null to leave the secrets of existing users alone
      */
     record Choices(
-            boolean prunes, @Nullable String self, @Nullable SecretComparison secrets) {}
+            boolean prunes,
+            boolean prunesRules,
+            @Nullable String self,
+            @Nullable SecretComparison secrets) {}
 
     Plan(Declarations files, List<RingSnapshot> rings, Choices choices) {
         this.rings = rings;
@@ -78,6 +82,13 @@ final class Plan {
     /** Returns what the rings have in the files' sections, and keep although the files do not list it. */
     Set<Key> unlisted() {
         return unlisted;
+    }
+
+    /** Returns the number of rules and quotas that listed objects keep although the files lack them. */
+    long surplusRules() {
+        return unlisted.stream()
+                .filter(key -> key.kind() == Key.Kind.RULE || key.kind() == Key.Kind.QUOTA)
+                .count();
     }
 
     /** Returns why the plan cannot be carried out, if it cannot. */
@@ -164,7 +175,7 @@ final class Plan {
             if (!isInScope || isSelf || wanted(ring).containsKey(key)) {
                 return;
             }
-            if (choices.prunes) {
+            if (choices.prunes || (choices.prunesRules && !isOwner)) {
                 prune(ring, before, checks);
             } else {
                 unlisted.add(key);

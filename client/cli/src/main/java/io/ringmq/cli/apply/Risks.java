@@ -3,6 +3,7 @@ package io.ringmq.cli.apply;
 import io.ringmq.cli.apply.file.GroupDefinition;
 import io.ringmq.cli.apply.file.Key;
 import io.ringmq.cli.apply.file.TopicDefinition;
+import io.ringmq.cli.apply.file.UserDefinition;
 import io.ringmq.cli.migrate.step.BrokerNodes;
 import io.ringmq.cli.terminal.Losses;
 import io.ringmq.client.admin.Backlog;
@@ -11,6 +12,8 @@ import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
+import io.ringmq.remoting.cluster.GroupRules;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.message.LiteTopics;
@@ -70,6 +73,7 @@ final class Risks {
             } else if (change.before() instanceof GroupDefinition && change.after() == null) {
                 BacklogRules.ofGroup(change.key().name(), true).forEach(query -> mayLose(change, query));
             }
+            checkUse(change);
             if (change.key().kind() == Key.Kind.TOPIC && topics.add(change.key())) {
                 checkKeys(change.key());
             }
@@ -107,6 +111,29 @@ final class Risks {
         warnings.computeIfAbsent(key, any -> new LinkedHashSet<>()).add(warning);
         if (needsConfirmation) {
             toConfirm.add(key);
+        }
+    }
+
+    /** Warns of settings that a ring accepts, but that are rarely meant. */
+    private void checkUse(Change change) {
+        if (change.after() instanceof TopicDefinition topic && topic.config().readQueueNums() == 0) {
+            warn(change.key(), "has no queues, so it delivers nothing", false);
+        } else if (change.after() instanceof GroupDefinition group) {
+            if (group.body().retryQueueNums() == 0) {
+                warn(change.key(), "drops the messages on which its consumers fail", false);
+            }
+            String parent = GroupRules.lite(group.body()).topic();
+            if (parent != null
+                    && plan.rings().stream()
+                            .map(ring -> plan.topicAfter(ring, new Key(Key.Kind.TOPIC, parent)))
+                            .noneMatch(config -> config != null && TopicRules.isParent(config))) {
+                warn(change.key(), "is bound to " + parent + ", which is no parent of lite topics", false);
+            }
+        } else if (change.after() instanceof UserDefinition user
+                && change.before() instanceof UserDefinition before
+                && user.isEnabled()
+                && !before.isEnabled()) {
+            warn(change.key(), "enables a user that was disabled", false);
         }
     }
 

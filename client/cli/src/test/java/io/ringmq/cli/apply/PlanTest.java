@@ -96,7 +96,7 @@ class PlanTest {
                 Map.of("fileReservedTime", SETTING),
                 present,
                 true);
-        return new Plan(read(after), List.of(ring), new Plan.Choices(true, null, null));
+        return new Plan(read(after), List.of(ring), new Plan.Choices(true, false, null, null));
     }
 
     private List<String> run(Plan plan) {
