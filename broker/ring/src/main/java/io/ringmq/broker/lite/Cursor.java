@@ -5,6 +5,7 @@ import io.ringmq.broker.state.PayloadWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +37,10 @@ public final class Cursor {
     /** Whether the offset was set while the batch was in flight, so that the end of the batch must not change it. */
     boolean moved;
 
-    /** The earlier deliveries of the messages from the offset on. Later messages have had none. */
+    /**
+     * The earlier deliveries of the messages from the offset on. Later messages have had none. A message that is already a
+     * dead letter has the one's complement of its number.
+     */
     List<Integer> deliveries = List.of();
 
     /** The numbers of the subscribers. The group's own number stands for all members of a wildcard group. */
@@ -74,7 +78,28 @@ public final class Cursor {
 
     /** Returns how often the message at a distance from the offset was delivered before. */
     public int deliveries(int distance) {
-        return distance < deliveries.size() ? deliveries.get(distance) : 0;
+        int stored = distance < deliveries.size() ? deliveries.get(distance) : 0;
+        return stored < 0 ? ~stored : stored;
+    }
+
+    private boolean isDeadLetter(int distance) {
+        return distance < deliveries.size() && deliveries.get(distance) < 0;
+    }
+
+    /**
+     * Marks a message of the batch in flight as a dead letter, and returns false if it already was one. It is delivered
+     * again if an earlier message stays unacknowledged.
+     */
+    boolean addDeadLetter(long messageOffset) {
+        if (moved || messageOffset < offset) {
+            return true;
+        }
+        int distance = (int) (messageOffset - offset);
+        boolean isNew = !isDeadLetter(distance);
+        deliveries = IntStream.range(0, Math.max(deliveries.size(), distance + 1))
+                .mapToObj(i -> i == distance || isDeadLetter(i) ? ~deliveries(i) : deliveries(i))
+                .toList();
+        return isNew;
     }
 
     /** Passes the messages before an offset, unless the cursor is already beyond it. */
@@ -101,7 +126,9 @@ public final class Cursor {
     void endBatch(long next, List<Integer> counts) {
         if (!moved && next >= offset) {
             advanceTo(next);
-            deliveries = Stream.concat(counts.stream(), deliveries.stream().skip(counts.size()))
+            Stream<Integer> marked =
+                    IntStream.range(0, counts.size()).mapToObj(i -> isDeadLetter(i) ? ~counts.get(i) : counts.get(i));
+            deliveries = Stream.concat(marked, deliveries.stream().skip(counts.size()))
                     .toList();
         }
         dropBatch();

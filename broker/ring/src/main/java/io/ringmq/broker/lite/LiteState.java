@@ -272,6 +272,16 @@ public final class LiteState implements StatePart {
         });
     }
 
+    /** Marks a message of a batch as a dead letter; see {@link Cursor#addDeadLetter}. */
+    public boolean addDeadLetter(StateBatch batch, String groupName, String name, long offset) {
+        LiteGroup group = Objects.requireNonNull(groups.get(groupName));
+        return rows.change(
+                batch,
+                group.parent(),
+                name,
+                topic -> Objects.requireNonNull(topic.cursor(group)).addDeadLetter(offset));
+    }
+
     /** Ends a batch; see {@link Cursor#endBatch}. */
     public void endBatch(StateBatch batch, String groupName, String name, long next, List<Integer> deliveries) {
         LiteGroup group = Objects.requireNonNull(groups.get(groupName));

@@ -204,6 +204,11 @@ public final class LiteBatches implements StatePart {
                 batch, key.group(), open.name, ordered.messages().get(0).offset() + open.positions.size(), List.of());
     }
 
+    /** Marks a message in flight as a dead letter, and returns false if it already was one. */
+    boolean addDeadLetter(StateBatch batch, GroupQueue key, long offset) {
+        return lite.addDeadLetter(batch, key.group(), Objects.requireNonNull(open(key)).name, offset);
+    }
+
     private void discard(StateBatch batch, String group, int queueId) {
         Stream<Open> candidates =
                 queueId == LiteState.Batches.ALL ? byId.values().stream() : Stream.ofNullable(byId.get(queueId));

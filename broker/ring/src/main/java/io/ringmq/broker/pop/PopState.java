@@ -287,9 +287,11 @@ public final class PopState implements StatePart, PopView {
                 || !isInFlight(revival.batch(), true, revival.offset())) {
             return new Skipped();
         }
-        boolean isNew = shared.featureLevel() < FeatureLevel.LEVEL_4
-                || revival.batch().queue().isVirtual()
-                || queues.getOrCreate(revival.batch().queue(), 0).addDeadLetter(batch, revival.offset());
+        GroupQueue queue = revival.batch().queue();
+        boolean isNew = queue.isVirtual()
+                ? lite.addDeadLetter(batch, queue, revival.offset())
+                : shared.featureLevel() < FeatureLevel.LEVEL_4
+                        || queues.getOrCreate(queue, 0).addDeadLetter(batch, revival.offset());
         ackInOrder(batch, new Ack(revival.batch(), List.of(revival.offset()), true));
         return isNew ? new Applied(true) : new Skipped();
     }

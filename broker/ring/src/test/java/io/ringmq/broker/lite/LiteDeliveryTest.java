@@ -207,6 +207,23 @@ class LiteDeliveryTest {
     }
 
     @Test
+    void aMessageBehindAnUnacknowledgedOneBecomesADeadLetterOnce() {
+        ring.subscribe("one", "a");
+        ring.send("a0", "a1", "a2");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            List<Received> batch = ring.receive("one");
+            assertEquals(List.of(attempt, attempt, attempt), deliveries(batch));
+            var unused = ring.call.run(ring.pops().deadLetter(), batch.get(1).receipt());
+            ring.leader.timer.advance(INVISIBLE_MS + 10);
+            ring.failOver();
+        }
+        List<Received> last = ring.receive("one");
+        ring.call.run(ring.pops().deadLetter(), last.get(2).receipt()).result();
+
+        assertEquals(2, ring.leader.view().maxOffset(TopicNames.deadLetter(GROUP), 0));
+    }
+
+    @Test
     void aRepeatedAttemptGetsAllItsBatchesAgainUnderTheSameReceipts() {
         ring.subscribe("one", "a", "b");
         ring.send("a0", "b0");
