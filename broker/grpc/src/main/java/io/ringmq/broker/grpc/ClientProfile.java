@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Publishing;
 import apache.rocketmq.v2.Settings;
 import java.util.Set;
@@ -7,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a client has reported, and the topics and rings that it has used. No call depends on them.
+ * The settings that a client has reported, and the topics and rings that it has used. Only the receives from a parent of lite topics depend on them.
  * Thread-safe.
  */
 final class ClientProfile {
@@ -24,6 +25,7 @@ final class ClientProfile {
     private final Set<String> topics = ConcurrentHashMap.newKeySet(2);
     private final Set<String> rings = ConcurrentHashMap.newKeySet(2);
     private Settings settings = Settings.getDefaultInstance();
+    private ClientType type = ClientType.CLIENT_TYPE_UNSPECIFIED;
     private @Nullable GrpcCall lastCall;
     private long announcedMs = Long.MIN_VALUE;
     private boolean closed;
@@ -57,7 +59,19 @@ final class ClientProfile {
             return false;
         }
         settings = reported;
+        recordType(reported.getClientType());
         return true;
+    }
+
+    /** Returns the type that the client's settings or heartbeats name, or the node that forwards its calls. */
+    synchronized ClientType type() {
+        return type;
+    }
+
+    synchronized void recordType(ClientType reported) {
+        if (reported != ClientType.CLIENT_TYPE_UNSPECIFIED && reported != ClientType.UNRECOGNIZED) {
+            type = reported;
+        }
     }
 
     /** Marks the client as a producer unless it has settings. Returns whether that changed anything. */

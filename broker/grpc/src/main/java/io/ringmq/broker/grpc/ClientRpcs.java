@@ -52,6 +52,7 @@ final class ClientRpcs {
         Settings reported = ofGroup(request.getGroup());
         admit(call, heartbeat, reported, outcome.from(admitted -> {
             ClientProfile profile = call.client().profile();
+            profile.recordType(request.getClientType());
             if (reported.hasSubscription() && !profile.settings().hasSubscription()) {
                 boolean unused = profile.updateSettings(reported);
             } else if (request.getClientType() == ClientType.PRODUCER) {

@@ -111,7 +111,7 @@ final class MultiRingPolls {
             List<String> rings = parts.stream().map(Route.Part::ring).toList();
             if (rings.size() < 2 || !rings.contains(named) || !hasCapacityFor(rings.size())) {
                 atRing.run(call, request, outcome);
-            } else if (LiteRpcs.isLite(call.client().profile().settings().getClientType())) {
+            } else if (LiteRpcs.isLite(call.client().profile().type())) {
                 receiveInTurn(call, request, rings, outcome);
             } else {
                 new Poll(call, request, untilMs, outcome).start(first(named, parts), rings);

@@ -9,6 +9,8 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Status;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.lite.LiteFeature;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopRequest;
 import io.ringmq.broker.pop.PopResult;
@@ -140,9 +142,10 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
         boolean inOrder = config != null && config.orderly();
         String topic = ResourceNames.consumableTopic(request.getMessageQueue().getTopic());
         if ((config != null && config.lite().topic() != null)
-                || LiteRpcs.isLite(call.client().profile().settings().getClientType())) {
+                || LiteRpcs.isLite(call.client().profile().type())) {
             return litePop(call, request, config == null ? GroupConfig.of(group) : config, topic);
         }
+        requireKnownType(call, topic);
         // These clients cannot specify where a new group starts, and the tail of a compacted topic is of little use
         // without the earlier keys.
         boolean fromOldest = call.view().isCompacted(topic);
@@ -162,9 +165,20 @@ final class ReceiveHandler implements Handler<RingCall, ReceiveMessageRequest, R
                 request.getAutoRenew() ? call.client().clientId() : "");
     }
 
-    /** A client whose settings are on another node is taken for a lite consumer, like its group. */
+    /** A lite consumer whose group is not bound would otherwise get the messages of all lite topics, out of order. */
+    private static void requireKnownType(RingCall call, String topic) {
+        if (call.client().profile().type() == ClientType.CLIENT_TYPE_UNSPECIFIED
+                && call.feature(LiteFeature.class).isParent(topic)) {
+            throw new RefusedException(
+                    Refusal.Reason.UNAVAILABLE,
+                    "topic " + topic + " has lite topics, and this node does not know yet whether the client"
+                            + " consumes them or the whole topic; try again after a heartbeat");
+        }
+    }
+
+    /** A client of unknown type is taken for a lite consumer, like its group. */
     private PopRequest litePop(RingCall call, ReceiveMessageRequest request, GroupConfig group, String topic) {
-        ClientType type = call.client().profile().settings().getClientType();
+        ClientType type = call.client().profile().type();
         call.feature(PopFeature.class).requireLiteLevel();
         if (type == ClientType.PUSH_CONSUMER || type == ClientType.SIMPLE_CONSUMER) {
             throw new CodedException(Code.FORBIDDEN, group.liteOnly());

@@ -72,6 +72,7 @@ final class RelayServer implements ServedRings.Relayed {
                 });
         try {
             GrpcEndpoint client = clients.getOrCreateRelayed(node, key, () -> RelayWire.identity(request));
+            client.profile().recordType(RelayWire.clientType(request));
             client.setCommandChannel((command, timeoutMs) -> send(node, key, command, timeoutMs));
             Relayed carrier = new Relayed(responder, new AtomicInteger());
             GrpcCall call = new GrpcCall(

@@ -1,5 +1,6 @@
 package io.ringmq.broker.grpc;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
@@ -39,6 +40,7 @@ final class RelayWire {
     private static final String TASK = "task";
     private static final String CLIENT = "client";
     private static final String CLIENT_ID = "clientId";
+    private static final String CLIENT_TYPE = "clientType";
     private static final String LANGUAGE = "language";
     private static final String HOST = "host";
     private static final String PORT = "port";
@@ -56,6 +58,7 @@ final class RelayWire {
                 TASK, task,
                 CLIENT, client.id(),
                 CLIENT_ID, client.clientId(),
+                CLIENT_TYPE, Integer.toString(client.profile().type().getNumber()),
                 LANGUAGE, client.language().name(),
                 HOST, HexFormat.of().formatHex(client.address().getAddress().getAddress()),
                 PORT, Integer.toString(client.address().getPort()),
@@ -81,6 +84,12 @@ final class RelayWire {
     /** Returns the id of the client on the node that forwards its calls. */
     static String client(Command request) {
         return readBoundedField(request, CLIENT, MAX_KEY_CHARS);
+    }
+
+    /** Returns the type of the client. A node of an earlier release leaves it unspecified. */
+    static ClientType clientType(Command request) {
+        ClientType type = ClientType.forNumber((int) new HeaderReader(request).number(CLIENT_TYPE, 0));
+        return type == null ? ClientType.CLIENT_TYPE_UNSPECIFIED : type;
     }
 
     static long remainingMs(Command request) {

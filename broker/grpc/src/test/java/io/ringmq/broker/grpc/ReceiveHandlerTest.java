@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.ReceiveMessageRequest;
@@ -15,6 +16,7 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.cluster.Peers;
 import io.ringmq.broker.grpc.transport.Carrier;
+import io.ringmq.broker.lite.LiteRing;
 import io.ringmq.broker.quota.BacklogThrottle;
 import io.ringmq.broker.quota.TestBacklogs;
 import io.ringmq.broker.ring.CompactedTopic;
@@ -38,6 +40,7 @@ import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.Origin;
 import io.ringmq.remoting.transport.Workers;
 import io.ringmq.store.record.ProposedRecord;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +64,7 @@ class ReceiveHandlerTest {
             .setBatchSize(32)
             .setInvisibleDuration(Duration.newBuilder().setSeconds(1))
             .setLongPollingTimeout(Duration.getDefaultInstance());
+    private ClientType type = ClientType.CLIENT_TYPE_UNSPECIFIED;
 
     ReceiveHandlerTest() {
         ring.createTopic("t", 1);
@@ -112,6 +116,7 @@ class ReceiveHandlerTest {
 
     private CompletableFuture<List<String>> start(Carrier carrier, Function<Message, String> shown) {
         RingCall call = TestRingCalls.admit(ring, workers, runtime, runtime.nowMs() + 3_000, carrier);
+        call.client().profile().recordType(type);
         CompletableFuture<List<String>> response = new CompletableFuture<>();
         Outcome<List<ReceiveMessageResponse>> outcome = Statuses.outcome(
                 responses -> response.complete(summary(responses, shown)),
@@ -168,6 +173,42 @@ class ReceiveHandlerTest {
         orderWithoutRetries();
 
         assertEquals(List.of("UNSUPPORTED"), receive(Carrier.NONE));
+    }
+
+    /** Creates a parent with a message, and a group that is not bound to it, as after the deletion of a bound one. */
+    private void receiveFromParent() {
+        ring.raiseLevel();
+        new LiteRing(ring, Entry.LEADER).send("a0");
+        ring.propose(Records.putGroup(GroupConfig.of("other"), false));
+        request.getGroupBuilder().setName("other");
+        request.getMessageQueueBuilder().getTopicBuilder().setName(LiteRing.PARENT);
+    }
+
+    @Test
+    void aClientOfUnknownTypeDoesNotGetAllMessagesOfAParent() {
+        receiveFromParent();
+
+        assertEquals(List.of("HA_NOT_AVAILABLE"), receive(Carrier.NONE));
+    }
+
+    @Test
+    void onlyAnOrdinaryConsumerGetsAllMessagesOfAParent() {
+        receiveFromParent();
+
+        type = ClientType.LITE_SIMPLE_CONSUMER;
+        assertEquals(List.of("BAD_REQUEST"), receive(Carrier.NONE));
+        type = ClientType.SIMPLE_CONSUMER;
+        assertEquals(List.of("OK", "a0"), receive(Carrier.NONE));
+    }
+
+    @Test
+    void aForwardedCallNamesTheTypeOfItsClient() {
+        RingCall call = TestRingCalls.admit(ring, workers, runtime, 0, Carrier.NONE);
+        call.client().profile().recordType(ClientType.LITE_PUSH_CONSUMER);
+
+        Command forwarded = RelayWire.call(call.grpc(), "ReceiveMessage", ByteBuffer.allocate(0), 0);
+
+        assertEquals(ClientType.LITE_PUSH_CONSUMER, RelayWire.clientType(forwarded));
     }
 
     /** Its state says neither whether the group is ordered, nor which feature level the ring has. */
