@@ -11,6 +11,7 @@ import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.LiteSubscriptionAction;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.QueryRouteRequest;
@@ -19,6 +20,7 @@ import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import java.util.Collections;
 import java.util.List;
@@ -68,13 +70,19 @@ final class GrpcClientGenerators {
                         d -> NotifyClientTerminationRequest.newBuilder()
                                 .setGroup(resource(RingFixture.GROUP))
                                 .build()),
-                GrpcGenerator.of(
-                                "lite",
-                                getSyncLiteSubscriptionMethod(),
-                                d -> SyncLiteSubscriptionRequest.newBuilder()
-                                        .addAllLiteTopicSet(Collections.nCopies(d.upTo(Limit.GRPC_FIELDS), "a"))
-                                        .build())
-                        .orResponse(Code.NOT_IMPLEMENTED));
+                GrpcGenerator.prepared("lite-sets", getSyncLiteSubscriptionMethod(), GrpcClientGenerators::completeSets)
+                        .orResponse(Code.LITE_SUBSCRIPTION_QUOTA_EXCEEDED));
+    }
+
+    /** Each set shares no name with the one before it. */
+    private static Supplier<SyncLiteSubscriptionRequest> completeSets(GeneratorContext d, GrpcProbe probe) {
+        Command unused = LiteGenerators.bind(d);
+        return () -> SyncLiteSubscriptionRequest.newBuilder()
+                .setAction(LiteSubscriptionAction.COMPLETE_ADD)
+                .setGroup(resource(LiteGenerators.GROUP))
+                .setTopic(resource(LiteGenerators.PARENT))
+                .addAllLiteTopicSet(LiteGenerators.newNames(d))
+                .build();
     }
 
     static Resource resource(String name) {

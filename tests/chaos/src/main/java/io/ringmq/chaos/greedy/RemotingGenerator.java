@@ -67,6 +67,7 @@ record RemotingGenerator(
                         CatalogGenerators.all(),
                         SurveyGenerators.all(),
                         TableGenerators.all(),
+                        LiteGenerators.all(),
                         OperatorGenerators.all(),
                         NameserverGenerators.all())
                 .flatMap(List::stream)
