@@ -8,6 +8,10 @@ import io.ringmq.client.admin.Admin;
 import io.ringmq.simulation.cluster.Security;
 import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.workload.Clients;
+import io.ringmq.store.state.Family;
+import io.ringmq.store.state.KeyRange;
+import io.ringmq.store.state.StateBatch;
+import io.ringmq.store.state.StateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -15,6 +19,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows that the checks that look at the cluster, and so cannot be fed a history, fail when they should. */
 class FailingChecksTest {
@@ -68,6 +74,37 @@ class FailingChecksTest {
     private static void deleteTopic(Simulation simulation) {
         try (Admin admin = Clients.admin(simulation)) {
             assertTrue(admin.topics().delete("keyed-sends"));
+        }
+    }
+
+    /** The letters are those of the keys of subscribers, groups, messages, ready lite topics, subscriptions and unfinished messages. */
+    @ParameterizedTest
+    @ValueSource(chars = {'C', 'G', 'M', 'R', 'S', 'U'})
+    void aKeyOfLiteTopicsThatTheRowsDoNotExplainFailsTheRun(char kind) {
+        Catalog catalog = Catalog.all();
+        catalog.workloads()
+                .put(
+                        "damage",
+                        (simulation, random) -> unused -> simulation.cluster.rings.stream()
+                                .flatMap(ring -> ring.replicas.stream())
+                                .forEach(replica -> copyKey(replica.state(), kind)));
+        assertFails(
+                "budgets equal a recount",
+                "and by the rows",
+                Simulation.run(new Plan(1, List.of("lite", "damage"), List.of(), 50), catalog));
+    }
+
+    /** Stores a key of a kind once more, with a last byte that no other has. */
+    private static void copyKey(StateStore state, char kind) {
+        try (StateBatch batch = state.newBatch()) {
+            state.scan(Family.LITE, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
+                if (key[Integer.BYTES] == kind && key[key.length - 1] != -1) {
+                    key[key.length - 1] = -1;
+                    batch.put(Family.LITE, key, value);
+                }
+                return true;
+            });
+            state.write(batch, state.appliedIndex());
         }
     }
 

@@ -5,8 +5,7 @@ import java.util.Set;
 
 /**
  * The feature levels that workloads and faults need. A cluster starts at a level that all its workloads can use, and a
- * fault waits until the rings have its level. Whatever is not listed needs the latest level, like the faults for which
- * docs/how-to/upgrades.md promises nothing below it: wrong clocks, restores, resets and recreated tables.
+ * fault waits until the rings have its level. Whatever is not listed needs the latest level.
  */
 final class LowestLevels {
     private static final Set<String> LEVEL_1 = Set.of(
@@ -57,7 +56,37 @@ final class LowestLevels {
             "grpc-timers",
             "grpc-transactions",
             "leases",
+            "lite",
             "tables");
+
+    /** docs/how-to/upgrades.md promises nothing about wrong clocks, restores, resets and recreated tables below this level. */
+    private static final Set<String> LEVEL_4 = Set.of(
+            "abandoned",
+            "archive",
+            "change-group",
+            "change-topic",
+            "delete-group",
+            "group-expiry",
+            "grpc-ordered",
+            "hot-key",
+            "interrupted-uploads",
+            "live-settings",
+            "missing-store",
+            "moved-table",
+            "moves",
+            "one-address",
+            "quotas",
+            "raw-pops",
+            "recreate-topic",
+            "reset-offsets",
+            "resize-topic",
+            "restore",
+            "retention",
+            "returning-group",
+            "small-budgets",
+            "tools",
+            "waiting-rows",
+            "wrong-clock");
 
     private LowestLevels() {}
 
@@ -65,6 +94,9 @@ final class LowestLevels {
         if (LEVEL_1.contains(name)) {
             return FeatureLevel.LEVEL_1;
         }
-        return LEVEL_3.contains(name) ? FeatureLevel.LEVEL_3 : FeatureLevel.LATEST;
+        if (LEVEL_3.contains(name)) {
+            return FeatureLevel.LEVEL_3;
+        }
+        return LEVEL_4.contains(name) ? FeatureLevel.LEVEL_4 : FeatureLevel.LATEST;
     }
 }

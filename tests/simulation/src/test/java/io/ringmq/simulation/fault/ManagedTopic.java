@@ -99,6 +99,10 @@ public final class ManagedTopic implements Restores.Listener {
 
     private ManagedTopic start(Simulation simulation) {
         act(this::create);
+        return manage(simulation);
+    }
+
+    private ManagedTopic manage(Simulation simulation) {
         simulation.model(LiveSettings.PartialTopics.class).exist |=
                 kind != Kind.TABLE && rings.size() < cluster.rings.size();
         allRings.forEach(each -> monitors.add(TopicMonitor.of(simulation, name, each)));
@@ -140,6 +144,18 @@ public final class ManagedTopic implements Restores.Listener {
         topic.queues = random.nextInt(3) == 0 ? 1 : maxQueues;
         topic.rings = random.nextInt(4) == 0 ? List.of(topic.ring) : topic.allRings;
         return topic.start(simulation);
+    }
+
+    /** Creates a parent of lite topics as soon as the faults allow. It may lack the second ring until the operator adds it. */
+    public static void parent(
+            Simulation simulation,
+            String name,
+            TopicOptions options,
+            List<SimulatedRing> rings,
+            RandomGenerator random) {
+        ManagedTopic topic = new ManagedTopic(simulation, name, rings, Kind.ORDINARY, 1, options);
+        topic.rings = random.nextInt(4) == 0 ? List.of(topic.ring) : topic.allRings;
+        topic.manage(simulation);
     }
 
     /** Returns whether the operator may still add a ring. */

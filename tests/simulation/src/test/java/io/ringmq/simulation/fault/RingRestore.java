@@ -41,6 +41,7 @@ public final class RingRestore {
         }
         cluster.trace.event("backup of " + (ofAll ? ring.name : source));
         long backupMs = cluster.scheduler.millis();
+        int backupLevel = ring.featureLevel();
         Restores restores = simulation.model(Restores.class);
         MODELS.forEach(type -> simulation.model(type).backedUp(ring.name));
         restores.backedUp(ring.name);
@@ -48,6 +49,10 @@ public final class RingRestore {
         return () -> {
             // The models of queues and groups cannot take back the deletion of a topic. Those of tables can.
             if (simulation.model(QueueModel.class).hasForgottenSince(ring.name, backupMs)) {
+                return;
+            }
+            // No model can take back a feature level.
+            if (ring.featureLevel() != backupLevel) {
                 return;
             }
             if (backup.hasOutlivedItsArchive()) {

@@ -104,7 +104,7 @@ public final class SmallBudgets {
         if (leader == null
                 || running == null
                 || !running.group().isLeader()
-                || cluster.settings.featureLevel < FeatureLevel.LATEST) {
+                || cluster.settings.featureLevel < FeatureLevel.LEVEL_4) {
             return;
         }
         long nowMs = cluster.scheduler.millis();

@@ -7,7 +7,6 @@ import io.ringmq.simulation.model.StoredState.Entry;
 import io.ringmq.simulation.model.StoredState.Message;
 import io.ringmq.simulation.model.StoredState.Topic;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +31,8 @@ public final class Recount {
             "users",
             "quotas",
             "idempotent producers",
-            "remembered sends");
+            "remembered sends",
+            "lite topics");
 
     /** The budgets of what belongs to clients and their requests. They must be empty once the clients have stopped. */
     public static final Set<String> TRANSIENT = Set.of("consumers", "producers", "pending keys");
@@ -40,9 +40,13 @@ public final class Recount {
     /** The size of a row of the table of remembered sends. */
     public static final long SEND_BYTES = 72;
 
+    /** The bytes of a group before its retry policy, apart from the characters of its name. */
+    private static final int GROUP_FIELD_BYTES = 40;
+
     private static final String RETRY = "%RETRY%";
 
     private final StoredState state;
+    private final LiteRecount lite;
     private final Map<String, Long> bytes = new TreeMap<>();
 
     /** The bytes that a budget may charge besides, because they depend on more than the state. */
@@ -58,6 +62,9 @@ public final class Recount {
     public Recount(StoredState state, int firstLevel) {
         this.state = state;
         countsTimers = firstLevel > 1;
+        lite = new LiteRecount(state);
+        add("lite topics", lite.topicBytes);
+        add("popped queues", lite.subscriberBytes);
         countCatalog();
         countOffsets();
         countPops();
@@ -106,8 +113,21 @@ public final class Recount {
         for (Entry group : state.of("GROUPS")) {
             String retry = RETRY + group.name();
             add("groups", 240 + group.name().length() + (state.topics.containsKey(retry) ? 0 : topicBytes(retry, 1)));
-            // The retry policy follows 40 bytes of fixed fields, and costs 28 bytes for each delay that it lists.
-            allow("groups", 28L * ((group.valueBytes().length - group.name().length() - 40) / 4));
+            countGroupOptions(skip(group.value(), group.name().length() + GROUP_FIELD_BYTES));
+        }
+    }
+
+    /** Counts what may follow the fixed fields of a group: a retry policy, a priority factor and attributes. */
+    private void countGroupOptions(ByteBuffer in) {
+        int policy = in.hasRemaining() ? in.get() : -1;
+        int delays = policy == 1 ? in.getInt() : 0;
+        add("groups", 28L * delays);
+        skip(in, policy == 0 ? 24 : 8 * delays);
+        if (in.remaining() > 1) {
+            add("groups", 1_000);
+            for (int count = skip(in, 1).getInt(); count > 0; count--) {
+                add("groups", 104 + 2L * (text(in).length() + text(in).length()));
+            }
         }
     }
 
@@ -146,9 +166,18 @@ public final class Recount {
                                 + text(key).length());
                 continue;
             }
+            if (kind == 'V') {
+                continue;
+            }
             ByteBuffer value = entry.value();
+            if (kind == 'L') {
+                int names = text(key).length() + text(skip(value, 1)).length();
+                int positions = skip(value, 1).getInt();
+                add("popped messages", 560 + names + 28L * positions);
+                skip(value, 8 * positions);
+            }
             add("popped messages", value.get() == 2 ? 360 + 2L * text(value).length() : 0);
-            if (kind == 'O') {
+            if (kind == 'O' || kind == 'L') {
                 add(
                         "popped messages",
                         2L * text(value).length() + 228L * skip(value, 8).getInt());
@@ -246,7 +275,7 @@ public final class Recount {
     public static long resolvedPopBytes(StoredState state) {
         long resolved = 0;
         for (Entry entry : state.of("POPS")) {
-            if ("QMO".indexOf(entry.key().get()) < 0) {
+            if (entry.key().get() == 'C') {
                 ByteBuffer value = entry.value();
                 if (value.get() == 2) {
                     var unusedHolder = text(value);
@@ -288,12 +317,12 @@ public final class Recount {
     }
 
     /**
-     * Describes the budgets whose figures differ from the recount.
+     * Describes the budgets whose figures differ from the recount, and the keys of lite topics that differ from their rows.
      *
      * @param settled whether no request is in flight. Otherwise new offsets may be charged before they are stored
      */
     public List<String> differences(Map<String, Long> figures, boolean settled) {
-        List<String> found = new ArrayList<>();
+        List<String> found = lite.differences();
         figures.keySet().stream()
                 .filter(budget -> !BUDGETS.contains(budget) && !TRANSIENT.contains(budget))
                 .forEach(budget -> found.add("the budget " + budget + " has no recount"));

@@ -113,7 +113,7 @@ public final class StoredState {
     /** Describes the keys that belong to a topic, table or group that does not exist. */
     public List<String> orphans() {
         List<String> found = new ArrayList<>();
-        for (String family : List.of("QUEUE_INDEX", "ROWS", "ROW_KEYS")) {
+        for (String family : List.of("QUEUE_INDEX", "ROWS", "ROW_KEYS", "LITE")) {
             find(family, entry -> !topicIds.contains(entry.key().getInt()), found);
         }
         find(
@@ -123,7 +123,7 @@ public final class StoredState {
                 found);
         find("OFFSETS", entry -> !hasTopicAfterGroup(entry.key()), found);
         // A group may choose to pop a topic before the topic exists.
-        find("POPS", entry -> entry.keyBytes[0] != 'M' && !hasTopicAfterGroup(skip(entry.key(), 1)), found);
+        find("POPS", entry -> "MV".indexOf(entry.keyBytes[0]) < 0 && !hasTopicAfterGroup(skip(entry.key(), 1)), found);
         find(
                 "TIMERS",
                 entry -> entry.keyBytes[0] == 'T'
@@ -156,9 +156,11 @@ public final class StoredState {
     /** Describes the keys that must be gone when all topics and groups are deleted, and all transactions have ended. */
     public List<String> leftovers() {
         List<String> found = orphans();
-        for (String family : List.of("LOCKS", "POPS", "TIMERS", "ROWS", "ROW_KEYS")) {
+        for (String family : List.of("LOCKS", "LITE", "TIMERS", "ROWS", "ROW_KEYS")) {
             find(family, entry -> true, found);
         }
+        // The id of the next batch of a lite topic is a counter.
+        find("POPS", entry -> entry.keyBytes[0] != 'V', found);
         find("TRANSACTIONS", entry -> entry.keyBytes[0] != 'N' && entry.keyBytes[0] != 'E', found);
         find("META", entry -> !LASTING.matcher(entry.name()).matches(), found);
         return found;

@@ -67,7 +67,7 @@ public final class Counter implements Workload {
         cluster = simulation.cluster;
         operator = cluster.rawClient("operator");
         // Offsets have no epoch at lower feature levels.
-        resets = random.nextInt(3) == 0 && cluster.settings.featureLevel == FeatureLevel.LATEST;
+        resets = random.nextInt(3) == 0 && cluster.settings.featureLevel >= FeatureLevel.LEVEL_4;
         restores = simulation.model(Restores.class);
         SimulatedRing ring = Simulation.oneOf(cluster.rings, random);
         List<SimulatedRing> rings = new ArrayList<>(List.of(ring));

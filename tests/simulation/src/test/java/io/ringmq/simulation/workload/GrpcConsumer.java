@@ -226,7 +226,7 @@ final class GrpcConsumer {
         }
     }
 
-    private static Result result(Status status) {
+    static Result result(Status status) {
         return switch (status.getCode()) {
             case OK -> Result.OK;
             case INVALID_RECEIPT_HANDLE -> Result.INVALID_HANDLE;
