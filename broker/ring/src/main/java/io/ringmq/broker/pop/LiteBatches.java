@@ -273,6 +273,11 @@ public final class LiteBatches implements StatePart {
         return open == null ? null : open.queue;
     }
 
+    boolean isSuspended(GroupQueue key) {
+        Open open = open(key);
+        return open != null && open.suspended;
+    }
+
     /** Returns the parent's offset of a message in a virtual queue, or -1 if its batch has ended. */
     long position(GroupQueue key, long offset) {
         Open open = open(key);

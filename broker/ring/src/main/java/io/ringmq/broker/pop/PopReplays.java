@@ -95,7 +95,10 @@ final class PopReplays {
         overdue = Map.of();
     }
 
-    /** Makes the batch of a lost response due, unless it is confirmed. Returns false if the batch has no holder. */
+    /**
+     * Makes the batch of a lost response due, unless it is confirmed. Returns false if no other response can have delivered
+     * the batch: it has no holder, and no consumer has suspended it.
+     */
     boolean onLost(DeliveryId deliveryId) {
         PopBatch batch = deliveryId.batch();
         String holder = "";
@@ -112,7 +115,7 @@ final class PopReplays {
         if (!holder.isEmpty()) {
             dueMs.put(new HeldBatch(batch, deliveryId.inOrder(), Renewal.UNCONFIRMED_MS), nowMs());
         }
-        return !holder.isEmpty();
+        return !holder.isEmpty() || pops.lite().isSuspended(batch.queue());
     }
 
     /** Runs an action for each unconfirmed batch, and forgets all other batches. */

@@ -183,6 +183,24 @@ class LiteDeliveryTest {
     }
 
     @Test
+    void aLateReportOfALostResponseDoesNotEndASuspension() {
+        ring.subscribe("one", "a");
+        ring.send("a0");
+        PopReceipt lost = ring.hold("one", "attempt").get(0).receipt();
+        PopReceipt repeated = ring.hold("one", "attempt").get(0).receipt();
+        ring.call
+                .run(ring.pops().change(), new ChangeInvisibleTimeOperation.Request(repeated, INVISIBLE_MS, true))
+                .result();
+
+        ring.call.run(ring.pops().reportLost(), lost).result();
+        ring.leader.timer.advance(INVISIBLE_MS / 2);
+
+        assertEquals("", bodies(ring.receive("one")));
+        ring.leader.timer.advance(INVISIBLE_MS);
+        assertEquals("a0", bodies(ring.receive("one")));
+    }
+
+    @Test
     void messagesWithoutRetriesComeAloneAndBecomeDeadLettersUnderTheirName() {
         ring.subscribe("one", "a");
         ring.send("b0", "a0");
