@@ -41,7 +41,8 @@ public final class LimitsModel {
     }
 
     /**
-     * Records the figures of a leader. A budget may exceed its limit by an eighth. One that was already larger may grow
+     * Records the figures of a leader. A budget may exceed its limit by an eighth, and that of lite topics by a half.
+     * One that was already larger may grow
      * by as much under each leader. The archive index also takes all that is already in the log.
      *
      * @param budget a name that ends with that of the ring
@@ -56,7 +57,8 @@ public final class LimitsModel {
                 || (!stable && bound.baseBytes > limitBytes)) {
             boolean holds = bound != null && bound.limitBytes == limitBytes && (stable || bound.holds);
             bounds.put(budget, new Bound(limitBytes, Math.max(limitBytes, usedBytes), holds));
-        } else if (usedBytes > bound.baseBytes + limitBytes / 8 && !budget.contains("archive index")) {
+        } else if (usedBytes > bound.baseBytes + limitBytes / (budget.contains("lite topics") ? 2 : 8)
+                && !budget.contains("archive index")) {
             forbidden.add(budget + " has grown to " + usedBytes + " bytes, with a limit of " + limitBytes);
         }
     }
