@@ -183,6 +183,24 @@ class LiteDeliveryTest {
     }
 
     @Test
+    void aLateReportOfALostResponseDoesNotEndASuspension() {
+        ring.subscribe("one", "a");
+        ring.send("a0");
+        PopReceipt lost = ring.hold("one", "attempt").get(0).receipt();
+        PopReceipt repeated = ring.hold("one", "attempt").get(0).receipt();
+        ring.call
+                .run(ring.pops().change(), new ChangeInvisibleTimeOperation.Request(repeated, INVISIBLE_MS, true))
+                .result();
+
+        ring.call.run(ring.pops().reportLost(), lost).result();
+        ring.leader.timer.advance(INVISIBLE_MS / 2);
+
+        assertEquals("", bodies(ring.receive("one")));
+        ring.leader.timer.advance(INVISIBLE_MS);
+        assertEquals("a0", bodies(ring.receive("one")));
+    }
+
+    @Test
     void messagesWithoutRetriesComeAloneAndBecomeDeadLettersUnderTheirName() {
         ring.subscribe("one", "a");
         ring.send("b0", "a0");
@@ -204,6 +222,23 @@ class LiteDeliveryTest {
         assertEquals("a0", TestRing.text(dead));
         assertEquals("a", MessageProperties.find(dead.properties(), PropertyNames.LITE_TOPIC));
         assertEquals("a1", ring.consume("one"));
+    }
+
+    @Test
+    void aMessageBehindAnUnacknowledgedOneBecomesADeadLetterOnce() {
+        ring.subscribe("one", "a");
+        ring.send("a0", "a1", "a2");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            List<Received> batch = ring.receive("one");
+            assertEquals(List.of(attempt, attempt, attempt), deliveries(batch));
+            var unused = ring.call.run(ring.pops().deadLetter(), batch.get(1).receipt());
+            ring.leader.timer.advance(INVISIBLE_MS + 10);
+            ring.failOver();
+        }
+        List<Received> last = ring.receive("one");
+        ring.call.run(ring.pops().deadLetter(), last.get(2).receipt()).result();
+
+        assertEquals(2, ring.leader.view().maxOffset(TopicNames.deadLetter(GROUP), 0));
     }
 
     @Test
