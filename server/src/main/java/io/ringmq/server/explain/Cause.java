@@ -51,6 +51,16 @@ public enum Cause {
             "Group {group} consumes the lite topics of {topic}, but no parent of lite topics has that name.",
             "Bind the group to another topic with --lite, or create the parent.",
             "ringmq topic create {topic} --lite"),
+    LITE_UNBOUND(
+            CRITICAL,
+            "Client {client} is a lite consumer of {topic}, and receives nothing, because group {group} is not bound to that parent.",
+            "Bind the group, and restart its consumers.",
+            "ringmq group change {group} --lite {topic}"),
+    LITE_WRONG_CONSUMER(
+            CRITICAL,
+            "Client {client} subscribes to {topic}, and receives nothing, because group {group} takes only lite consumers of {parent}.",
+            "Give that client another group, or make it a lite consumer of that parent.",
+            ""),
     NO_CONSUMER(
             CRITICAL,
             "No consumer of group {group} is connected, and its lag is {messages}.",
@@ -118,8 +128,8 @@ public enum Cause {
             "ringmq consume {topic} --queue {ringQueue} --from {offset} --count 1 --verbose"),
     LITE_BLOCKED(
             CRITICAL,
-            "Lite topic {liteTopic} of {topic} has waited for {age} behind message {message}, which is in attempt {attempts}. Its consumer {client} hangs, keeps failing, or has suspended it.",
-            "Read the log of that client. The command skips the message, so save it first with 'ringmq message'.",
+            "Lite topic {liteTopic} of {topic} has waited for {age} behind message {message}. Its consumer {client} hangs, keeps failing, or has suspended it.",
+            "Read the log of that client, and correct it. To skip the message instead, save it with 'ringmq message {topic} --id ID', stop the client, which keeps its batch, and run the command.",
             "ringmq lite reset {group} {topic} {liteTopic} --to {nextOffset}"),
     LITE_UNREAD(
             CRITICAL,

@@ -115,6 +115,11 @@ public final class GroupExplainer {
         if (drafts.stream().anyMatch(draft -> draft.cause() == Cause.LITE_NO_PARENT)) {
             drafts.removeIf(draft -> draft.cause() == Cause.MISSING_TOPIC);
         }
+        if (drafts.stream()
+                .anyMatch(draft -> EnumSet.of(Cause.LITE_UNBOUND, Cause.LITE_WRONG_CONSUMER)
+                        .contains(draft.cause()))) {
+            drafts.removeIf(draft -> draft.cause() == Cause.UNREAD_QUEUE);
+        }
         // The rates say nothing about the future of a group that something holds up.
         if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.UNREAD_QUEUE) <= 0)) {
             drafts.removeIf(

@@ -93,6 +93,7 @@ public record GroupFacts(
      * @param queues the queues with a lag first; at most a few thousand of {@code totalQueues}
      * @param archiveProblem why the archive cannot be read, or null
      * @param lite null unless the group is bound to a parent of lite topics
+     * @param mismatch null if all members fit the group
      */
     public record Progress(
             boolean exists,
@@ -108,7 +109,15 @@ public record GroupFacts(
             int totalQueues,
             @Nullable Retries retries,
             @Nullable String archiveProblem,
-            @Nullable LiteFacts lite) {}
+            @Nullable LiteFacts lite,
+            @Nullable Mismatch mismatch) {}
+
+    /**
+     * A member that receives nothing, because its group is bound to another parent or to none.
+     *
+     * @param topic one that it subscribes to
+     */
+    public record Mismatch(String client, String topic) {}
 
     /**
      * The state of a group that is bound to a parent of lite topics.

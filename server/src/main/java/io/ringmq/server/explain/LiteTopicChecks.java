@@ -7,15 +7,16 @@ import io.ringmq.server.explain.GroupFacts.LiteTopicFacts;
 import io.ringmq.server.explain.GroupFacts.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the lite topics of a group that stand still, and why. */
 final class LiteTopicChecks {
     private static final int FAILED_DELIVERIES = 2;
+    private static final int MAX_BLOCKED = 10;
 
     private final GroupEvidence evidence;
 
@@ -32,13 +33,22 @@ final class LiteTopicChecks {
         if (!all.isEmpty() && all.stream().noneMatch(LiteFacts::isParent)) {
             found.add(Cause.LITE_NO_PARENT.with("topic", all.get(0).parent()));
         }
+        List<Draft> mismatches = new ArrayList<>();
         LiteTopicChecks checks = new LiteTopicChecks(evidence);
         evidence.progress().forEach((ring, progress) -> {
             LiteFacts lite = progress.lite();
+            GroupFacts.Mismatch member = progress.mismatch();
+            if (member != null && mismatches.isEmpty()) {
+                mismatches.add((lite == null
+                                ? Cause.LITE_UNBOUND.with()
+                                : Cause.LITE_WRONG_CONSUMER.with("parent", lite.parent()))
+                        .with("client", member.client(), "topic", member.topic()));
+            }
             if (lite != null && progress.enabled() && evidence.hasConsumers()) {
                 checks.standstills(ring, progress, lite, found);
             }
         });
+        found.addAll(mismatches);
         return found;
     }
 
@@ -50,10 +60,12 @@ final class LiteTopicChecks {
     }
 
     private void standstills(String ring, Progress progress, LiteFacts lite, List<Draft> found) {
-        Set<Cause> reported = EnumSet.noneOf(Cause.class);
+        Map<Cause, Integer> reported = new EnumMap<>(Cause.class);
         for (LiteTopicFacts topic : lite.oldest()) {
             Draft draft = standstill(progress, topic);
-            if (draft != null && reported.add(draft.cause())) {
+            if (draft != null
+                    && reported.merge(draft.cause(), 1, Integer::sum)
+                            <= (draft.cause() == Cause.LITE_BLOCKED ? MAX_BLOCKED : 1)) {
                 Batch batch = topic.batch();
                 String client = batch != null && batch.holder() != null ? batch.holder() : null;
                 found.add(draft.with("topic", lite.parent(), "liteTopic", topic.name(), "messages", topic.lag())
@@ -87,8 +99,7 @@ final class LiteTopicChecks {
         Batch batch = topic.batch();
         if (batch != null) {
             return batch.deliveries() >= FAILED_DELIVERIES || batch.ageMs() >= GroupFacts.BEHIND_MS
-                    ? Cause.LITE_BLOCKED.with(
-                            "age", Duration.ofMillis(topic.lagMs()), "attempts", batch.deliveries() + 1)
+                    ? Cause.LITE_BLOCKED.with("age", Duration.ofMillis(topic.lagMs()))
                     : null;
         }
         if (!isWanted(topic)) {

@@ -116,6 +116,8 @@ class LiteCommandsIT {
         ringmq.fails(1, "topic create ordinary --lite", "choose another name");
         ringmq.fails(1, "group create typo --lite ordinary", "not a parent");
         ringmq.fails(1, "produce ordinary text --lite-topic a", "not created as a parent");
+        ringmq.fails(1, "consume ordinary --lite-topic a", "not created as a parent");
+        ringmq.fails(2, "consume devices --lite-topic a --from -1", "give a time");
         ringmq.fails(1, "produce devices text", "each message must name one");
         ringmq.fails(2, "produce devices text --lite-topic a.b", "characters");
         ringmq.fails(2, "group create typo --exclusive", "add --lite");

@@ -284,7 +284,9 @@ final class ClientAnnouncer {
                         ? null
                         : new ConsumerProfile(
                                 ConsumeType.CONSUME_POP,
-                                MessageModel.CLUSTERING,
+                                LiteRpcs.isLite(settings.getClientType())
+                                        ? MessageModel.LITE_SELECTIVE
+                                        : MessageModel.CLUSTERING,
                                 ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
                                 subscriptions));
     }

@@ -105,7 +105,9 @@ final class ServerSettings implements Handler<RingCall, Settings, Settings> {
             settings.getSubscriptionBuilder()
                     .setLiteSubscriptionQuota(group.lite().quota())
                     .setMaxLiteTopicSize(LiteTopics.MAX_NAME_CHARS);
-            if (!group.orderly() && settings.getClientType() == ClientType.LITE_PUSH_CONSUMER) {
+            if (group.lite().topic() != null
+                    && !group.orderly()
+                    && settings.getClientType() == ClientType.LITE_PUSH_CONSUMER) {
                 warnings.warn("the push consumers of group " + name
                         + " process the messages of a lite topic in parallel; for order run 'ringmq group change "
                         + name + " --ordered'");

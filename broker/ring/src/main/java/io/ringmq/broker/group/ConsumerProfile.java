@@ -36,6 +36,11 @@ public record ConsumerProfile(
                 reported.consumeType(), reported.messageModel(), reported.consumeFromWhere(), subscriptions);
     }
 
+    /** Returns whether the consumers subscribe to lite topics. */
+    public boolean isLite() {
+        return messageModel == MessageModel.LITE_SELECTIVE;
+    }
+
     /** Returns whether each consumer gets every message. */
     public boolean isBroadcasting() {
         return messageModel == MessageModel.BROADCASTING;

@@ -1,6 +1,9 @@
 package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.call.Visibility;
+import io.ringmq.broker.group.ConsumerProfile;
+import io.ringmq.broker.group.GroupMembers;
+import io.ringmq.broker.group.MemberTable.Membership;
 import io.ringmq.broker.lite.Cursor;
 import io.ringmq.broker.lite.LiteGroup;
 import io.ringmq.broker.lite.LiteTopic;
@@ -14,10 +17,12 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.server.explain.GroupFacts.Batch;
 import io.ringmq.server.explain.GroupFacts.LiteFacts;
 import io.ringmq.server.explain.GroupFacts.LiteTopicFacts;
+import io.ringmq.server.explain.GroupFacts.Mismatch;
 import io.ringmq.server.explain.MessageFacts.Basis;
 import io.ringmq.server.explain.MessageFacts.GroupState;
 import io.ringmq.server.explain.MessageFacts.State;
@@ -37,12 +42,14 @@ final class LiteInspector {
     private final LiteView lite;
     private final LiteBatches batches;
     private final PopView pops;
+    private final GroupMembers members;
 
     LiteInspector(RingServices ring, ExplainFeature.Sources sources) {
         this.ring = ring;
         lite = sources.lite();
         batches = sources.liteBatches();
         pops = sources.pops();
+        members = sources.membership();
     }
 
     /** Returns null unless the group is bound to a topic that the caller may see. */
@@ -67,6 +74,26 @@ final class LiteInspector {
                         .sorted(Comparator.comparingLong(LiteTopicFacts::parentOffset))
                         .toList();
         return new LiteFacts(parent, true, group.settings().isWildcard(), group.subscriptions(), oldest);
+    }
+
+    /** Returns a member whose kind or topic does not fit the group, or null. */
+    @Nullable
+    Mismatch mismatch(String name, @Nullable GroupConfig config, Visibility visibility) {
+        String parent = config == null ? null : config.lite().topic();
+        for (Membership each : members.consumers().memberships(name)) {
+            ConsumerProfile profile = each.profile();
+            if (profile == null || (parent == null && !profile.isLite())) {
+                continue;
+            }
+            for (String topic : profile.subscriptions().keySet()) {
+                if (!(profile.isLite() && topic.equals(parent))
+                        && !TopicNames.isRetry(topic)
+                        && RingInventory.isVisibleIn(name, topic, visibility)) {
+                    return new Mismatch(each.member().clientId(), topic);
+                }
+            }
+        }
+        return null;
     }
 
     private @Nullable LiteTopicFacts facts(LiteGroup group, LiteTopic topic) {

@@ -79,6 +79,7 @@ final class ProgressInspector {
 
     Progress progress() {
         GroupConfig config = view.group(group);
+        LiteInspector lite = new LiteInspector(ring, sources);
         List<String> topics = topics();
         Map<String, Long> lags = new BacklogCalculator(view, counts).lagByTopic(group, Set.copyOf(topics));
         List<Position> positions = positions(topics);
@@ -112,7 +113,8 @@ final class ProgressInspector {
                 topics.stream().mapToInt(view::readQueues).sum(),
                 samples.retries(group, counts, lags, nowMs, visibility),
                 queues.stream().anyMatch(QueueFacts::archived) ? archiveProblem() : null,
-                new LiteInspector(ring, sources).facts(group, config, visibility));
+                lite.facts(group, config, visibility),
+                lite.mismatch(group, config, visibility));
     }
 
     private List<String> topics() {

@@ -183,7 +183,7 @@ final class DeadLetterAdmin {
         GroupConfig group = SendBackOperation.group(topics, groupName);
         if (group.lite().topic() != null) {
             throw new RefusedException(
-                    Reason.FORBIDDEN,
+                    Reason.INVALID,
                     "group " + groupName
                             + " consumes lite topics, which have no retry topic; send the message to its lite topic again, or move the group back with 'ringmq lite reset'");
         }

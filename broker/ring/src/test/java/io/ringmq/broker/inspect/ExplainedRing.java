@@ -48,15 +48,15 @@ final class ExplainedRing implements AutoCloseable {
     }
 
     void heartbeat(FakeConnection from, String clientId, String group, String tag) {
-        heartbeat(from, clientId, group, "t", tag);
+        heartbeat(from, clientId, group, "t", tag, MessageModel.CLUSTERING);
     }
 
-    void heartbeat(FakeConnection from, String clientId, String group, String topic, String tag) {
+    void heartbeat(FakeConnection from, String clientId, String group, String topic, String tag, MessageModel model) {
         List<Integer> hashes = tag.equals("*") ? List.of() : List.of(tag.hashCode());
         ConsumerData consumer = new ConsumerData(
                 group,
                 ConsumeType.CONSUME_PASSIVELY,
-                MessageModel.CLUSTERING,
+                model,
                 ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET,
                 List.of(new SubscriptionBody(topic, tag, "TAG", List.of(), hashes, 1, false)),
                 false);

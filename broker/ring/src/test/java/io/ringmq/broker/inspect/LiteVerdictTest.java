@@ -8,6 +8,7 @@ import io.ringmq.broker.lite.SubscriptionRequest.Kind;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.Explanation;
@@ -35,7 +36,8 @@ class LiteVerdictTest {
     }
 
     private void join(String client) {
-        test.heartbeat(new FakeConnection(50_002), client, LiteRing.GROUP, LiteRing.PARENT, "*");
+        test.heartbeat(
+                new FakeConnection(50_002), client, LiteRing.GROUP, LiteRing.PARENT, "*", MessageModel.LITE_SELECTIVE);
     }
 
     private Explanation explain() {
@@ -107,6 +109,33 @@ class LiteVerdictTest {
         join("one");
         test.ring.handle(TopicRules.delete(LiteRing.PARENT)).response(ResponseCode.SUCCESS);
         assertEquals(List.of("lite-no-parent"), codes());
+    }
+
+    @Test
+    void aConsumerThatDoesNotFitItsGroupIsNamed() {
+        test.heartbeat(
+                new FakeConnection(50_003), "lost", "unbound", LiteRing.PARENT, "*", MessageModel.LITE_SELECTIVE);
+        assertEquals(
+                "ringmq group change unbound --lite chat",
+                GroupExplainer.explain(test.rings, "unbound", false)
+                        .findings()
+                        .get(0)
+                        .command());
+        test.heartbeat(
+                new FakeConnection(50_004), "ordinary", LiteRing.GROUP, LiteRing.PARENT, "*", MessageModel.CLUSTERING);
+        assertEquals(List.of("lite-wrong-consumer"), codes());
+    }
+
+    @Test
+    void oneBlockedLiteTopicDoesNotHideAnother() {
+        join("one");
+        lite.subscribe("one", "a", "b");
+        lite.send("a0", "b0");
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            test.ring.timer.advance(LiteRing.INVISIBLE_MS + 100);
+            assertEquals(2, lite.receive("one").size());
+        }
+        assertEquals(List.of("lite-blocked", "lite-blocked"), codes());
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.ringmq.cli.format.MessageJson;
 import io.ringmq.cli.format.MessageTemplate;
 import io.ringmq.cli.format.MessageText;
 import io.ringmq.cli.format.QueueName;
+import io.ringmq.cli.lite.LiteCommand;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.ClusterAccess;
 import io.ringmq.cli.session.Session;
@@ -161,6 +162,11 @@ public final class ConsumeCommand implements Callable<Integer> {
         Consumer<ReceivedMessage> printer = printer();
         Filter filter = filter();
         ClusterAccess cluster = session.clusterWith(topics);
+        if (liteTopic != null) {
+            for (String topic : topics) {
+                LiteCommand.requireParent(session, topic);
+            }
+        }
         if (group != null && (sql != null || liteTopic != null || !tags.isEmpty())) {
             session.output().note("Group " + group + " also moves past the messages that the filter does not select.");
         }
@@ -225,6 +231,10 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
         if (count != null && count < 1) {
             throw CliException.usage("--count must be at least 1");
+        }
+        if (liteTopic != null && start.offset() != null) {
+            throw CliException.usage(
+                    "the numbers of --from count the parent's messages; with --lite-topic, give a time");
         }
         if (group != null && start.offset() != null) {
             throw CliException.usage(

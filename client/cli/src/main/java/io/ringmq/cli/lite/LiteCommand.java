@@ -131,9 +131,7 @@ public final class LiteCommand {
                         .with("groups", groups));
     }
 
-    @Command(
-            name = "reset",
-            description = "Move a group back or forward in one lite topic. Its consumers can keep running.")
+    @Command(name = "reset", description = "Move a group back or forward in one lite topic.")
     void reset(
             @Parameters(paramLabel = "GROUP", description = "whose offset moves") String group,
             @Parameters(paramLabel = "PARENT", description = "the parent topic") String parent,
@@ -173,6 +171,11 @@ public final class LiteCommand {
                 .with("to", to)
                 .with("again", again)
                 .with("skipped", skipped);
+        if (row.groups().stream().anyMatch(progress -> progress.group().equals(group) && progress.inFlight())) {
+            session.output()
+                    .note(
+                            "A batch is in flight. Its consumer goes on with it after the reset, so stop that consumer first to keep the order.");
+        }
         if (dryRun) {
             session.output().print(result);
             return;
