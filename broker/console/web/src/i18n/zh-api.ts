@@ -114,7 +114,8 @@ export const zhExplanations: Record<string, string> = {
     "查看该客户端的日志并修正它。如果要跳过该消息，先用 'ringmq message {topic} --id ID' 保存，停止仍持有该批消息的客户端，再运行此命令。",
   "lite-unbound": "客户端 {client} 是 {topic} 的轻量消费者，但消费组 {group} 没有绑定该父主题，因此收不到消息。",
   "lite-unbound-cure": "绑定该消费组，并重启其消费者。",
-  "lite-wrong-consumer": "客户端 {client} 订阅了 {topic}，但消费组 {group} 只接受 {parent} 的轻量消费者，因此收不到消息。",
+  "lite-wrong-consumer":
+    "客户端 {client} 订阅了 {topic}，但消费组 {group} 只接受 {parent} 的轻量消费者，因此收不到消息。",
   "lite-wrong-consumer-cure": "为该客户端改用其他消费组，或将其改为该父主题的轻量消费者。",
   "lite-unread": "{topic} 的轻量主题 {liteTopic} 有在线的订阅者，但它没有接收消息。堆积量为 {messages}。",
   "lite-unread-cure": "检查消费者是否仍在拉取消息，或重启它们。",
