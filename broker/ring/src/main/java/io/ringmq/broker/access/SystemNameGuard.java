@@ -27,7 +27,9 @@ public final class SystemNameGuard {
             RequestCode.NOTIFICATION,
             RequestCode.ACK_MESSAGE,
             RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
-            RequestCode.UPDATE_CONSUMER_OFFSET);
+            RequestCode.UPDATE_CONSUMER_OFFSET,
+            RequestCode.SYNC_LITE_SUBSCRIPTIONS,
+            RequestCode.RESET_LITE_TOPIC);
 
     /** Requests whose groups and topics are looked up through the table of rights. */
     private static final Set<Integer> BY_RIGHTS = Set.of(

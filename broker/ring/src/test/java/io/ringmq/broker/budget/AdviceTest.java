@@ -70,6 +70,7 @@ class AdviceTest {
             "half messages",
             "timed messages",
             "rows",
+            "lite topics",
             "quotas");
 
     private static final String HALF = "TRAN_MSG\1true\2PGROUP\1pg\2";
@@ -123,6 +124,14 @@ class AdviceTest {
                         i -> ring.timer.advance(61_000));
             case "rows" ->
                 new Scenario("delete keys", i -> send("t", i, 8, ""), i -> send("t", i, 1, "TOMBSTONE\1true\2"));
+            case "lite topics" -> {
+                putParent("");
+                yield new Scenario(
+                        "shorter lite.topic.expiration", i -> send("chats", i, 1, "__LITE_TOPIC\1n" + i + "\2"), i -> {
+                            putParent(",+lite.topic.expiration=1");
+                            ring.timer.advance(61_000);
+                        });
+            }
             case "quotas" -> new Scenario("delete quotas", this::limitNewTopic, this::deleteQuota);
             default -> throw new AssertionError(budget);
         };
@@ -222,8 +231,8 @@ class AdviceTest {
 
     /** Returns the number of the request that the budget has refused. Only this budget is small. */
     private int fill(String budget, Scenario scenario) {
-        if (Set.of("rows", "half messages", "timed messages").contains(budget)) {
-            ring.diskBytes = budget.equals("rows") ? 200_000 : 2_000_000;
+        if (Set.of("rows", "lite topics", "half messages", "timed messages").contains(budget)) {
+            ring.diskBytes = Set.of("rows", "lite topics").contains(budget) ? 200_000 : 2_000_000;
         } else {
             ring.heapBytes = 2 << 20;
         }
@@ -270,6 +279,13 @@ class AdviceTest {
         return call(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
                 new CreateTopicHeader("t" + number, "TBW102", 8, 8, 6, "SINGLE_TAG", 0, false, null));
+    }
+
+    private void putParent(String more) {
+        assertServed(call(
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                new CreateTopicHeader(
+                        "chats", "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "+message.type=LITE" + more)));
     }
 
     private void deleteTopic(String topic) {
