@@ -327,7 +327,9 @@ class GrpcProducersTest {
                 Code.MESSAGE_PROPERTIES_TOO_LARGE,
                 code(message("strict", "a").putUserProperties("k", "é".repeat(16_000))));
         assertEquals(Code.BAD_REQUEST, code(message("strict", "a", system -> system.setPriority(-1))));
-        assertEquals(Code.NOT_IMPLEMENTED, code(message("strict", "a", system -> system.setLiteTopic("chat"))));
+        assertEquals(
+                Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                code(message("strict", "a", system -> system.setLiteTopic("chat"))));
         assertEquals(
                 Code.PAYLOAD_TOO_LARGE,
                 code(Stream.generate(() -> message("strict", "a")).limit(10_001).toArray(Message.Builder[]::new)));
