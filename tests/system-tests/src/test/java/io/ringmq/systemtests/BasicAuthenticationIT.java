@@ -108,8 +108,13 @@ class BasicAuthenticationIT {
             assertEquals("forbidden", send(node, "shop", SECRET, "salaries").at("/error/code"));
             String line = awaitAudit(node, "changes.log", "\"user\":\"shop\"");
             assertTrue(line.contains("POST /api/v1/actions/send") && !line.contains("from shop"), line);
-            assertTrue(awaitAudit(node, "refusals.log", "POST /api/v1/actions/send")
-                    .contains("\"user\":\"shop\""));
+            int at = node;
+            cluster.await()
+                    .until(
+                            "the refusal in the audit log",
+                            TIMEOUT,
+                            () -> audit(at, "refusals.log", "POST /api/v1/actions/send").stream()
+                                    .anyMatch(refusal -> refusal.contains("\"user\":\"shop\"")));
         }
         assertEquals(200, send(1, "shop", SECRET, "orders", "--anyauth").status());
 
