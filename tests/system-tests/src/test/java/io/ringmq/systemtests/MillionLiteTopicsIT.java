@@ -104,16 +104,18 @@ class MillionLiteTopicsIT {
                     .parallel()
                     .mapToLong(this::drain)
                     .sum();
-            assertEquals(CLIENTS * (round == 0 ? PER_CLIENT : CHURNED), received);
+            assertEquals((long) CLIENTS * (round == 0 ? PER_CLIENT : CHURNED), received);
         });
     }
 
     private long drain(int client) {
         long received = 0;
-        for (List<ReceiptHandle> batch; !(batch = consumers.receive("client-" + client, TIMEOUT)).isEmpty(); ) {
+        List<ReceiptHandle> batch;
+        do {
+            batch = consumers.receive("client-" + client, TIMEOUT);
             batch.forEach(consumers::acknowledge);
             received += batch.size();
-        }
+        } while (!batch.isEmpty());
         return received;
     }
 
