@@ -55,7 +55,8 @@ final class LiteScenarios {
                 anyClient("exclusive", LiteScenarios::exclusive, "a [0] [0], b [1 2]"),
                 javaOnly("eviction-notice", LiteScenarios::evictionNotice, "{other} {chat}"),
                 anyClient("evict-busy", stage -> evictDuringWork(stage, false), "a [0], b [1], one at a time"),
-                anyClient("evict-busy-rewind", stage -> evictDuringWork(stage, true), "a [0], b [0 1], one at a time"),
+                anyClient("evict-busy-rewind", stage -> evictDuringWork(stage, true), "a [0], b [0 1], one at a time")
+                        .inApache("a [0], b [1], one at a time"),
                 anyClient("wildcard", LiteScenarios::wildcard, "[0 1] [0] [0]"),
                 anyClient(
                                 "start",
