@@ -1,7 +1,5 @@
 package io.ringmq.systemtests;
 
-import io.ringmq.client.admin.TopicOptions;
-import io.ringmq.client.admin.Admin;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -10,6 +8,8 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.cluster.process.EventLog;
