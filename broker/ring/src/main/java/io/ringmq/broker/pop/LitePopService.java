@@ -4,7 +4,6 @@ import io.ringmq.broker.budget.Budget;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
-import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.filter.TagFilter;
 import io.ringmq.broker.lite.LiteChecks;
 import io.ringmq.broker.lite.LiteGroup;
@@ -40,7 +39,6 @@ final class LitePopService implements DeadlineScheduler.Source {
     private static final int MAX_TRIES = 64;
 
     private static final int MAX_RELEASES = 256;
-    private static final Refusal FULL = new Refusal(Refusal.Reason.POLLING_FULL, WaitingRequests.FULL);
 
     private final RingServices ring;
     private final LiteView lite;
@@ -119,7 +117,7 @@ final class LitePopService implements DeadlineScheduler.Source {
                 taking.run();
             }
         };
-        pop.delivery().select(selection, new HeldPop(pop, () -> {})::retry);
+        pop.delivery().select(selection, new LitePop(pop, () -> {})::retry);
     }
 
     /** Takes no message before the gate has admitted it, because its invisible time would run during a wait. */
@@ -132,7 +130,7 @@ final class LitePopService implements DeadlineScheduler.Source {
         }
         Take take = new Take(pop, subscriber, chosen, number);
         wakeIfMore(pop);
-        if (pop.delivery().admit(take.forGate(), new HeldPop(pop, take::giveBack))) {
+        if (pop.delivery().admit(take.forGate(), new LitePop(pop, take::giveBack))) {
             try {
                 ring.proposals().propose(List.of(take.record()), take);
             } catch (RuntimeException e) {
@@ -157,10 +155,10 @@ final class LitePopService implements DeadlineScheduler.Source {
         long holdMs = pop.deadlineMs() - shared.times.monotonicMs();
         if (holdMs <= 0) {
             pop.outcome().done(pop.request().waitMs() <= 0 ? Empty.NO_MESSAGE : Empty.TIMED_OUT);
-        } else if (polling.hold(pop, holdMs, new HeldPop(pop, () -> {}))) {
+        } else if (polling.hold(pop, holdMs, new LitePop(pop, () -> {}))) {
             wakeIfMore(pop);
         } else {
-            pop.outcome().refused(FULL);
+            pop.outcome().refused(HeldPop.FULL);
         }
     }
 
@@ -181,56 +179,30 @@ final class LitePopService implements DeadlineScheduler.Source {
         }
     }
 
-    /** A pop that may have to wait. It has taken nothing, so other pops may take its messages meanwhile. */
-    private final class HeldPop implements Delivery.Reader, WaitingRequests.Held {
-        private final PendingPop pop;
+    private final class LitePop extends HeldPop {
         private final Runnable release;
 
-        HeldPop(PendingPop pop, Runnable release) {
-            this.pop = pop;
+        LitePop(PendingPop pop, Runnable release) {
+            super(pop);
             this.release = release;
         }
 
-        /** A pop that lost its access right while waiting is refused, so that it hides no messages from its group. */
         @Override
-        public void retry() {
-            pop.outcome().guard(() -> {
-                Refusal refusal = ring.rights()
-                        .recheck(
-                                pop.call(), pop.request().group(), pop.request().topic());
-                refusal = refusal == null ? ring.proposals().notLeading() : refusal;
-                if (refusal == null) {
-                    attempt(pop, 1);
-                } else {
-                    wakeIfMore(pop);
-                    pop.outcome().refused(refusal);
-                }
-            });
-        }
-
-        @Override
-        public void woken() {
-            retry();
-        }
-
-        @Override
-        public void dropped() {
-            pop.outcome().done(Empty.TIMED_OUT);
-        }
-
-        @Override
-        public void giveUp(Delivery.Obstacle obstacle) {
-            PopService.giveUp(pop, obstacle);
+        void resume() {
+            Refusal refusal = ring.rights()
+                    .recheck(pop.call(), pop.request().group(), pop.request().topic());
+            refusal = refusal == null ? ring.proposals().notLeading() : refusal;
+            if (refusal == null) {
+                attempt(pop, 1);
+            } else {
+                wakeIfMore(pop);
+                pop.outcome().refused(refusal);
+            }
         }
 
         @Override
         public void release() {
             release.run();
-        }
-
-        @Override
-        public Object consumer() {
-            return pop.request().group();
         }
 
         @Override

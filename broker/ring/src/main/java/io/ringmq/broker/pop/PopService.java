@@ -6,7 +6,6 @@ import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.TopicRights;
-import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.pop.PopResult.Empty;
 import io.ringmq.broker.proposal.Proposals;
@@ -53,8 +52,6 @@ final class PopService {
 
     /** The approximate size of the receipt handle that a response adds to a redelivery. */
     private static final int HANDLE_BYTES = 128;
-
-    private static final Refusal FULL = new Refusal(Refusal.Reason.POLLING_FULL, WaitingRequests.FULL);
 
     private final Proposals proposals;
     private final TopicRights rights;
@@ -118,7 +115,7 @@ final class PopService {
                 taking.run();
             }
         };
-        pop.delivery().select(selection, new HeldPop(pop, List.of())::retry);
+        pop.delivery().select(selection, new QueuePop(pop, List.of())::retry);
     }
 
     /** Takes no message before the gate has admitted it, because its invisible time would run during a wait. */
@@ -133,7 +130,7 @@ final class PopService {
                 Math.min(selector.limits().maxBytes(), pop.delivery().maxBytes()));
         if (chosen.isEmpty()) {
             waitOrRespond(pop);
-        } else if (pop.delivery().admit(selectionOfAll(pop, chosen), new HeldPop(pop, chosen))) {
+        } else if (pop.delivery().admit(selectionOfAll(pop, chosen), new QueuePop(pop, chosen))) {
             long popTimeMs = popTimeMs(chosen);
             try {
                 proposals.propose(
@@ -286,18 +283,14 @@ final class PopService {
         List<GroupQueue> queues = queues(request);
         long holdMs = selector.holdMs(queues, pop.deadlineMs());
         boolean held = polling.hold(
-                request.group(), request.topic(), request.queueId(), holdMs, pop.call(), new HeldPop(pop, List.of()));
+                request.group(), request.topic(), request.queueId(), holdMs, pop.call(), new QueuePop(pop, List.of()));
         if (!held) {
-            pop.outcome().refused(FULL);
+            pop.outcome().refused(HeldPop.FULL);
             return;
         }
         wakeIfMore(request.group(), request.topic(), queues);
     }
 
-    /**
-     * Resumes a waiting pop. A pop that lost its access right while waiting is refused, so that it hides no messages
-     * from its group.
-     */
     private void resume(PendingPop pop) {
         PopRequest request = pop.request();
         Refusal refusal = rights.recheck(pop.call(), request.group(), request.topic());
@@ -348,53 +341,22 @@ final class PopService {
         wakeIfMore(request.group(), request.topic(), queues);
     }
 
-    /** Completes a pop that the gate does not let deliver. */
-    static void giveUp(PendingPop pop, Delivery.Obstacle obstacle) {
-        switch (obstacle) {
-            case NO_MEMORY -> pop.outcome().done(Empty.NO_MEMORY);
-            case OVER_QUOTA -> pop.outcome().done(pop.request().waitMs() <= 0 ? Empty.NO_MATCH : Empty.TIMED_OUT);
-            case TOO_MANY_WAITING -> pop.outcome().refused(FULL);
-        }
-    }
-
-    /** A pop that may have to wait. It has taken nothing, so other pops may take its messages meanwhile. */
-    private final class HeldPop implements Delivery.Reader, WaitingRequests.Held {
-        private final PendingPop pop;
+    private final class QueuePop extends HeldPop {
         private final List<PopSelection> chosen;
 
-        HeldPop(PendingPop pop, List<PopSelection> chosen) {
-            this.pop = pop;
+        QueuePop(PendingPop pop, List<PopSelection> chosen) {
+            super(pop);
             this.chosen = chosen;
         }
 
         @Override
-        public void retry() {
-            pop.outcome().guard(() -> resume(pop));
-        }
-
-        @Override
-        public void woken() {
-            retry();
-        }
-
-        @Override
-        public void dropped() {
-            pop.outcome().done(Empty.TIMED_OUT);
-        }
-
-        @Override
-        public void giveUp(Delivery.Obstacle obstacle) {
-            PopService.giveUp(pop, obstacle);
+        void resume() {
+            PopService.this.resume(pop);
         }
 
         @Override
         public void release() {
             PopService.this.release(pop.request(), chosen);
-        }
-
-        @Override
-        public Object consumer() {
-            return pop.request().group();
         }
 
         @Override
