@@ -59,6 +59,16 @@ class LiteSubscriptionsTest {
         assertEquals("a0", ring.consume("two"));
     }
 
+    @Test
+    void onlyTheEmptySetOfAnUnknownClientNeedsNoLeader() {
+        LiteRing ring = new LiteRing(Entry.LEADER);
+        ring.subscribe("one", "a");
+        ring.leader.stepDown();
+        assertEquals(List.of(), ring.sync("two", Kind.REPLACE).result().evicted());
+        ring.sync("one", Kind.REPLACE).assertPending();
+        ring.sync("two", Kind.REPLACE, "a").assertPending();
+    }
+
     /** apache/rocketmq#10894. */
     @Test
     void theQuotaBindsCompleteSetsAndAllowsARepeatedAddition() {
