@@ -48,6 +48,7 @@ public final class GrpcClient {
     private Replica node;
     private int calls;
     private boolean closed;
+    private boolean isAbandoned;
 
     /**
      * Starts a client.
@@ -158,6 +159,10 @@ public final class GrpcClient {
 
     private <Q extends MessageLite, A> void call(
             Replica target, MethodDescriptor<Q, A> method, Q request, long timeoutMs, Consumer<List<A>> then) {
+        if (isAbandoned) {
+            cluster.scheduler.execute(() -> then.accept(List.of()));
+            return;
+        }
         String call = id + "#" + ++calls;
         Command frame = GrpcFrames.of(FrameType.CALL, call, List.of(request))
                 .replacingFields(
@@ -180,7 +185,7 @@ public final class GrpcClient {
                 transport.sendOneway(addressOf(target), GrpcFrames.of(FrameType.CANCEL, call, List.of()));
             }
             cluster.scheduler.execute(() -> {
-                boolean succeeded = response != null && response.code() == ResponseCode.SUCCESS;
+                boolean succeeded = !isAbandoned && response != null && response.code() == ResponseCode.SUCCESS;
                 if (!succeeded && !(failure instanceof CommandTimeoutException)) {
                     leave(target);
                 }
@@ -189,9 +194,11 @@ public final class GrpcClient {
         });
     }
 
-    /** Stops the client, with or without a notice to its node. Later calls fail. */
+    /**
+     * Stops the client, with or without a notice to its node. Later calls fail. Half of the clients that give no notice leave their
+     * Telemetry stream open, as the Node.js client does if it shuts down during a failover.
+     */
     public void close(boolean notifies) {
-        closed = true;
         if (notifies) {
             call(
                     MessagingServiceGrpc.getNotifyClientTerminationMethod(),
@@ -200,9 +207,12 @@ public final class GrpcClient {
                             .build(),
                     TIMEOUT_MS,
                     responses -> transport.close());
-        } else {
+        } else if (calls % 2 == 0) {
             transport.close();
+        } else {
+            isAbandoned = true;
         }
+        closed = true;
     }
 
     public boolean isClosed() {
