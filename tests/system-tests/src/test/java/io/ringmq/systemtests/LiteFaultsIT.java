@@ -37,12 +37,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Apache's clients for Java and Node.js send to a thousand lite topics, which an exclusive, a shared and a wildcard group consume.
- * Consumers join and close all the time, the leader is killed three times, and so is a process with consumers once.
+ * Consumers join and close all the time, the leader is killed three times, and so is a process with consumers once. With each leader, a
+ * Node.js consumer closes while it has a batch.
  */
 @LongRun
 @Isolated
 class LiteFaultsIT {
+    /** Longer than a ring may keep the batch of a consumer that is gone; see docs/how-to/grpc.md. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
+
     private static final Duration ABSENCE = Duration.ofSeconds(5);
     private static final int KILLS = 3;
 
@@ -64,6 +67,7 @@ class LiteFaultsIT {
     private final List<GrpcProgram> clients = new ArrayList<>();
     private final List<Subscription> evictions = new CopyOnWriteArrayList<>();
     private final AtomicInteger joined = new AtomicInteger();
+    private final AtomicInteger taken = new AtomicInteger();
     private final ExecutorService subscribing = Executors.newFixedThreadPool(32);
     private volatile boolean changing = true;
 
@@ -78,6 +82,12 @@ class LiteFaultsIT {
 
     @Test
     void nothingIsLostOrOutOfOrder() throws IOException, InterruptedException {
+        if (cluster.awaitLeader(0) != 0) {
+            // The clients connect to the first node, so they lose their node with the first leader.
+            new AdminTool(cluster)
+                    .untilDone(
+                            "transfer-leader", "ring-0", "--to", cluster.spec().nodeName(0));
+        }
         LiteCatalog catalog = LiteCatalog.of(cluster);
         catalog.parent(PARENT);
         catalog.group(EXCLUSIVE, PARENT, LiteCatalog.EXCLUSIVE);
@@ -98,7 +108,7 @@ class LiteFaultsIT {
             for (int kill = 0; kill < KILLS; kill++) {
                 System.out.println(
                         await.clock().instant() + " kills the leader after " + traffic.attempts() + " sends");
-                Disturbance.LEADER_KILLED.inject(cluster);
+                killLeaderAndClose(node, traffic);
                 await.pause(ABSENCE);
                 GrpcFaultsIT.startDeadNodes(cluster);
                 awaitJoins(PARTS, changes);
@@ -126,6 +136,20 @@ class LiteFaultsIT {
                     > victim.events().of("left").size();
         });
         victim.kill();
+    }
+
+    /** If its node was the leader, the consumer keeps a Telemetry stream open for as long as its process runs. */
+    private void killLeaderAndClose(GrpcProgram node, LiteTraffic traffic) {
+        Member member = start(node, "lite-push", EXCLUSIVE);
+        await.until(member.name + " to be at work", TIMEOUT, () -> {
+            String lite = LiteTraffic.liteTopic(NAMES - taken.incrementAndGet());
+            subscribe(EXCLUSIVE, member, lite);
+            String id = traffic.send(node, lite, "slow");
+            return await.holds(ABSENCE, () -> node.ids(member.name).contains(id));
+        });
+        cluster.kill(cluster.awaitLeader(0));
+        node.request("lite-close", "name", member.name);
+        cluster.awaitLeaders();
     }
 
     private Member start(GrpcProgram client, String command, String group) {
@@ -160,13 +184,16 @@ class LiteFaultsIT {
         }
     }
 
-    /** Each part has its two latest consumers. A new one subscribes while an older one works on a slow message. */
+    /**
+     * Each part has its two latest consumers. A new one subscribes while an older one works on a slow message. Each turn has
+     * another lite topic for that message, or their backlog would take minutes.
+     */
     private void keepChanging(String group, GrpcProgram java, GrpcProgram node, LiteTraffic traffic) {
         List<Member> members = new ArrayList<>();
         for (int turn = 0; changing; turn++) {
             Member member = start(turn % 3 == 0 ? node : java, turn % 3 == 2 ? "lite-loop" : "lite-push", group);
             members.add(member);
-            String lite = LiteTraffic.liteTopic(turn % PARTS);
+            String lite = LiteTraffic.liteTopic(turn % NAMES);
             traffic.send(java, lite, "slow");
             await.pause(Duration.ofSeconds(1));
             traffic.send(java, lite, "none");
@@ -201,11 +228,17 @@ class LiteFaultsIT {
         return ids.stream().filter(id -> !processed.contains(id)).collect(toCollection(TreeSet::new));
     }
 
+    private String explain(String group) {
+        return CommandShell.of(cluster.spec().namesrvAddress())
+                .run("group explain " + group, "")
+                .toString();
+    }
+
     private void verify(LiteTraffic traffic) {
         List<String> ids = grpc.stored(PARENT).ids("consumed");
         long stoppedMs = await.clock().millis();
         await.holds(
-                GrpcProgram.TIMEOUT,
+                TIMEOUT,
                 Duration.ofSeconds(1),
                 () -> GROUPS.stream().allMatch(group -> unprocessed(group, ids).isEmpty()));
         System.out.printf(
@@ -225,7 +258,7 @@ class LiteFaultsIT {
                     history.events().stream()
                             .filter(event -> event.is("consumed"))
                             .count());
-            checks.add(() -> assertEquals(Set.of(), unprocessed(group, ids), group + " has lost messages"));
+            checks.add(() -> assertEquals(Set.of(), unprocessed(group, ids), () -> explain(group)));
             checks.add(() -> assertEquals(List.of(), history.disordered(), group + " is out of order"));
             checks.add(() -> assertEquals(List.of(), history.overlapping(), group + " has two consumers at once"));
         }

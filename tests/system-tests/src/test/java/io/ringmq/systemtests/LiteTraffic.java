@@ -55,14 +55,15 @@ final class LiteTraffic implements AutoCloseable {
         }
     }
 
-    /** Sends once. If that fails, the message may or may not be stored. */
-    void send(GrpcProgram client, String lite, String fate) {
+    /** Sends once, and returns the id. If the send fails, the message may or may not be stored. */
+    String send(GrpcProgram client, String lite, String fate) {
         String id = lite + "/" + numbers.incrementAndGet();
         long requestedMs = await.clock().millis();
         Event response = client.request("send", "topic", PARENT, "id", id, "lite", lite, "fate", fate);
         if (response.fields().containsKey("result")) {
             sends.add(new Send(lite, id, requestedMs, response.timeMs()));
         }
+        return id;
     }
 
     List<Send> sends() {
