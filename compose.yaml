@@ -10,7 +10,7 @@
 name: ringmq
 
 x-node: &node
-  image: ${RINGMQ_IMAGE:-ringmq:0.3.0}
+  image: ${RINGMQ_IMAGE:-ringmq:0.4.0}
   pull_policy: never
   # To read the admin key, which belongs to root: Docker 20.10 cannot give it to the user of the image.
   group_add: ["0"]
