@@ -71,6 +71,8 @@ class RightsTableTest {
     static final Map<String, String> FIELDS = Map.of(
             "topic",
             "t",
+            "parentTopic",
+            "t",
             "consumerGroup",
             "g",
             "group",
