@@ -46,7 +46,7 @@ final class ClientAnnouncer {
     private static final long MIN_INTERVAL_MS = 4_000;
 
     /**
-     * The interval after which a producer with a Telemetry stream is announced without a heartbeat, since it may send
+     * The interval after which a client with a Telemetry stream is announced without a heartbeat, since it may send
      * those to other nodes.
      */
     private static final long MAX_INTERVAL_MS = 12_000;
@@ -167,15 +167,16 @@ final class ClientAnnouncer {
     }
 
     /**
-     * Keeps a client with a Telemetry stream open, and a producer registered. A consumer stays a member only by its
-     * heartbeats, because one that has shut down can leave its stream behind, and would keep its messages. Must be called at
-     * least once a second.
+     * Keeps a client with a Telemetry stream registered. A consumer expires all the same unless it makes calls, because one
+     * that has shut down can leave its stream behind, and would keep its messages. Must be called at least once a second.
      */
     void keepAlive(GrpcEndpoint client) {
         if (client.hasCommandChannel()) {
-            client.recordActivity(runtime.nowMs());
+            if (!client.profile().settings().hasSubscription()) {
+                client.recordActivity(runtime.nowMs());
+            }
             GrpcCall last = client.profile().callIfOverdue(runtime.nowMs() - MAX_INTERVAL_MS);
-            if (last != null && !client.profile().settings().hasSubscription()) {
+            if (last != null) {
                 onHeartbeat(last);
             }
         }

@@ -147,9 +147,14 @@ final class GrpcClients {
         }
     }
 
-    /** Closes the clients that have been idle for too long. */
+    /** Closes the clients that have been idle for too long. Their streams stay open, or they would replace them and join again. */
     void expire() {
         long seenBeforeMs = runtime.nowMs() - EXPIRY_MS;
-        all().filter(client -> client.lastSeenMs() < seenBeforeMs).forEach(this::close);
+        all().filter(client -> client.lastSeenMs() < seenBeforeMs).forEach(client -> {
+            if (client.commands() instanceof TelemetryStream stream) {
+                stream.outlive(client);
+            }
+            close(client);
+        });
     }
 }

@@ -221,8 +221,13 @@ final class TelemetryStream implements Method.Listener, CommandChannel {
      * even during its shutdown, and its process then never exits.
      */
     void detach(GrpcEndpoint owner) {
-        owner.removeCloseTask(finish);
+        outlive(owner);
         linger = runtime.timer().after(LINGER_MS, finish);
+    }
+
+    /** Keeps the stream open when its client is closed. Further settings attach it to a new client. */
+    void outlive(GrpcEndpoint owner) {
+        owner.removeCloseTask(finish);
     }
 
     private void refuse(Status status) {
