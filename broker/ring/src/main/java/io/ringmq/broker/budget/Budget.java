@@ -147,6 +147,12 @@ public final class Budget {
         return reason;
     }
 
+    /** Returns whether the table is within the limit and its reserve. */
+    public boolean hasReserveLeft() {
+        long limit = limitBytes();
+        return usedBytes() <= limit + limit / RESERVE_DIVISOR;
+    }
+
     /**
      * Returns the limit including the reserve. For a table that was overfilled by an earlier release, or with a larger
      * heap, the reserve is added to its actual size.

@@ -56,9 +56,9 @@ public final class LiteBudget {
             return cost.attachTo(record);
         }
         if (lite.topic(parent, name).bytes() > 0) {
-            return topics.cost(user, topic, LiteTopic.ofMessage(name))
-                    .fromReserve()
-                    .attachTo(record);
+            // Subscriptions may go beyond the reserve, which must not move its end.
+            ByteCost ofMessage = topics.cost(user, topic, LiteTopic.ofMessage(name));
+            return (topics.hasReserveLeft() ? ofMessage.fromReserve() : ofMessage).attachTo(record);
         }
         return require(cost, Reason.TOO_MANY_LITE_TOPICS).attachTo(record);
     }
@@ -86,8 +86,7 @@ public final class LiteBudget {
     /** Sends can fill the reserve, and consuming frees nothing, so consumers may exceed the budget by a half. */
     private boolean readsStoredMessages(LiteGroup group, LiteCommand.Subscribe command, long bytes) {
         return lite.bytes() + bytes <= topics.limitBytes() + topics.limitBytes() / 2
-                && command.names().stream()
-                        .anyMatch(name -> lite.topic(group.parent(), name).messages() > 0);
+                && command.names().stream().allMatch(name -> lite.hasMessages(group.parent(), name));
     }
 
     private static ByteCost require(ByteCost cost, Reason reason) {

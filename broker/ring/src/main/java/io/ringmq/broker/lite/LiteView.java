@@ -69,6 +69,10 @@ public final class LiteView {
         return LiteTopic.decode(name, store.get(Family.LITE, LiteKeys.name(parent.id(), name)));
     }
 
+    boolean hasMessages(LiteParent parent, String name) {
+        return topic(parent, name).messages() > 0;
+    }
+
     /** Returns the lite topics from a name on, in order. */
     List<LiteTopic> topicsFrom(LiteParent parent, String name, int max) {
         List<LiteTopic> topics = new ArrayList<>();

@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,9 +131,12 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
                             .filter(old -> !names.contains(old.getKey()) && nowMs - old.getValue() >= YOUNG_MS)
                             .map(Map.Entry::getKey)
                             .toList());
-            add(
-                    Action.RESTORE,
-                    names.stream().filter(name -> !sinceMs.containsKey(name)).toList());
+            // A full budget still admits the lite topics that have messages, so they come first.
+            Map<Boolean, List<String>> missing = names.stream()
+                    .filter(name -> !sinceMs.containsKey(name))
+                    .collect(Collectors.partitioningBy(name -> lite.hasMessages(group.parent(), name)));
+            add(Action.RESTORE, missing.getOrDefault(true, List.of()));
+            add(Action.RESTORE, missing.getOrDefault(false, List.of()));
         }
 
         private void add(Action action, Collection<String> names) {
