@@ -27,6 +27,9 @@ final class LiteSelector {
     /** A pop gives up after this many lite topics that it cannot read now. */
     private static final int MAX_FAILURES = 8;
 
+    /** The number of ready lite topics among which it then looks for one in the log. */
+    private static final int MAX_SEARCHED = 2_000;
+
     private final LiteView lite;
     private final RingView view;
     private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
@@ -77,14 +80,23 @@ final class LiteSelector {
         List<Selection> chosen =
                 select(group, unclaimed(subscriber, candidates), maxMessages, maxBytes, passedOver, failures);
         if (chosen.isEmpty() && failures.size() == MAX_FAILURES && !(failures.get(0) instanceof ColdReadException)) {
-            // Failing lite topics keep their turn. While the archive is away, those with new messages are last in line.
-            List<String> newest = lite.lastReady(subscriber, candidates);
-            chosen = select(group, newest, maxMessages, maxBytes, passedOver, new ArrayList<>(0));
+            // Failing lite topics keep their turn, so those that need no archive are further back in the line.
+            List<String> inLog = lite.lastReady(subscriber, MAX_SEARCHED).stream()
+                    .filter(name -> continuesInLog(group, name))
+                    .limit(candidates)
+                    .toList();
+            chosen = select(group, inLog, maxMessages, maxBytes, passedOver, new ArrayList<>(0));
         }
         if (chosen.isEmpty() && !failures.isEmpty()) {
             throw failures.get(0);
         }
         return chosen;
+    }
+
+    private boolean continuesInLog(LiteGroup group, String name) {
+        Cursor cursor = lite.topic(group.parent(), name).cursor(group);
+        return cursor != null
+                && cursor.position() >= view.firstInLog(group.parent().name(), LiteTopics.QUEUE_ID);
     }
 
     private List<Selection> select(

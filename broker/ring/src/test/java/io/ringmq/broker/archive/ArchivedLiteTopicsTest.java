@@ -16,13 +16,18 @@ import org.junit.jupiter.api.Test;
 
 class ArchivedLiteTopicsTest {
     private final ArchivingRing node = new ArchivingRing();
-    private final LiteRing ring = new LiteRing(node.ring, Entry.LEADER, "lite.sub.wildcard=true");
+    private final LiteRing ring = new LiteRing(node.ring, Entry.LEADER);
 
     @BeforeEach
     void archiveManyLiteTopics() {
         ring.putParent(",+" + TopicRetention.ATTRIBUTE + "=365d").response(ResponseCode.SUCCESS);
         IntStream.range(0, 20).forEach(i -> ring.trySend("old" + i, "old").response(ResponseCode.SUCCESS));
         node.archiveAndDelete();
+    }
+
+    private void subscribeToAll() {
+        ring.bind(LiteRing.GROUP, "lite.sub.wildcard=true").response(ResponseCode.SUCCESS);
+        node.timer.advance(1_000);
     }
 
     private List<LiteRing.Received> receive() {
@@ -33,6 +38,7 @@ class ArchivedLiteTopicsTest {
 
     @Test
     void theyAreDeliveredFromTheArchive() {
+        subscribeToAll();
         assertEquals(
                 Collections.nCopies(20, "old"),
                 receive().stream().map(LiteRing.Received::body).toList());
@@ -40,8 +46,17 @@ class ArchivedLiteTopicsTest {
 
     @Test
     void theyDoNotHoldUpNewMessagesWhileTheArchiveIsAway() {
+        subscribeToAll();
         node.failStore();
         ring.trySend("live", "live").response(ResponseCode.SUCCESS);
+        assertEquals("live", LiteRing.bodies(receive()));
+    }
+
+    @Test
+    void theyDoNotHoldUpALiteTopicBetweenThem() {
+        node.failStore();
+        ring.trySend("live", "live").response(ResponseCode.SUCCESS);
+        IntStream.range(0, 20).forEach(i -> ring.subscribe("one", i == 10 ? "live" : "old" + i));
         assertEquals("live", LiteRing.bodies(receive()));
     }
 }
