@@ -38,7 +38,8 @@ final class LiteTopicChecks {
         evidence.progress().forEach((ring, progress) -> {
             LiteFacts lite = progress.lite();
             GroupFacts.Mismatch member = progress.mismatch();
-            if (member != null && mismatches.isEmpty()) {
+            // A client can also be a member in a ring without the parent, where the group need not be bound.
+            if (member != null && mismatches.isEmpty() && (lite != null || all.isEmpty())) {
                 mismatches.add((lite == null
                                 ? Cause.LITE_UNBOUND.with()
                                 : Cause.LITE_WRONG_CONSUMER.with("parent", lite.parent()))
