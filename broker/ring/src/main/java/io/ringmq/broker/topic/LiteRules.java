@@ -79,7 +79,10 @@ final class LiteRules {
         }
         String parent = before.topic();
         LiteProgress progress = parent == null ? null : view.liteProgress(requested.name(), parent);
-        if (progress != null && progress.hasBegun() && !Objects.equals(parent, after.topic())) {
+        // A group that is unbound keeps its offset in the parent, which it could not consume under another binding.
+        if (progress != null
+                && !Objects.equals(parent, after.topic())
+                && (progress.hasBegun() || after.topic() != null)) {
             throw invalid("group " + requested.name() + " would lose its progress in the lite topics of " + parent
                     + "; create another group, or delete this one first");
         }
@@ -91,7 +94,7 @@ final class LiteRules {
         }
         if (after.topic() != null && !after.topic().equals(parent)) {
             for (String topic : view.consumedTopics(requested.name())) {
-                if (!topic.equals(after.topic()) && !topic.equals(parent)) {
+                if (!topic.equals(after.topic())) {
                     throw invalid("group " + requested.name() + " consumes topic " + topic
                             + ", which it could not once it is bound to a parent; create another group");
                 }

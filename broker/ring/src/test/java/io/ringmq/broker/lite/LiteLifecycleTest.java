@@ -186,11 +186,34 @@ class LiteLifecycleTest {
 
     @Test
     void aConsumerThatRestartsCanReadWhatHasFilledTheBudget() {
-        ring.leader.diskBytes = 100_000;
-        IntStream.range(0, 400).forEach(i -> ring.trySend("a", "a" + i));
+        fillBudget();
         ring.trySend("a", "x").response(ResponseCode.SYSTEM_BUSY);
         ring.subscribe("restarted", "a");
         assertEquals("a0", ring.receive("restarted", 1).get(0).body());
+    }
+
+    private void fillBudget() {
+        ring.leader.diskBytes = 100_000;
+        IntStream.range(0, 400).forEach(i -> ring.trySend("a", "a" + i));
+    }
+
+    @Test
+    void subscriptionsBeyondTheReserveLetNoLeaderStoreMore() {
+        fillBudget();
+        ring.subscribe("first", "a");
+        long bytes = ring.view().bytes();
+        fillBudget();
+        ring.failOver();
+        fillBudget();
+        assertEquals(bytes, ring.view().bytes());
+    }
+
+    @Test
+    void aFullBudgetAdmitsOnlyTheNamesOfACompleteSetThatHaveMessages() {
+        fillBudget();
+        ring.sync("one", Kind.REPLACE, "x", "y", "a").refusal(Reason.TOO_MANY_SUBSCRIPTIONS);
+        assertEquals(1, ring.progress().subscriptions());
+        assertEquals("a0", ring.receive("one", 1).get(0).body());
     }
 
     @Test
@@ -212,12 +235,13 @@ class LiteLifecycleTest {
     }
 
     @Test
-    void aGroupOfOtherTopicsCannotBeBoundAndAnUnusedOneCanBeBoundAnew() {
+    void aGroupOfOtherTopicsCannotBeBoundAndOneOfAMissingParentCanBeBoundAnew() {
         ring.leader.createTopic("orders", 1);
         ring.leader.propose(Records.commitOffsets(List.of(new OffsetCommit("billing", "orders", 0, 0))));
         ring.bind("billing").response(ResponseCode.INVALID_PARAMETER);
-        ring.bind(GROUP, "lite.bind.topic=other").response(ResponseCode.SUCCESS);
-        ring.bind(GROUP).response(ResponseCode.SUCCESS);
+        ring.bind(GROUP, "lite.bind.topic=other").response(ResponseCode.INVALID_PARAMETER);
+        ring.bind("mistyped", "lite.bind.topic=caht").response(ResponseCode.SUCCESS);
+        ring.bind("mistyped").response(ResponseCode.SUCCESS);
     }
 
     @Test
