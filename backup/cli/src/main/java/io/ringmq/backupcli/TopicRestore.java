@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,8 @@ final class TopicRestore {
                 && sources.stream().allMatch(source -> source.ring().state().usedQueues(topic).length == 0)) {
             omissions.add(
                     sources.get(0).ring().name(),
-                    "any earlier topic " + topic + ". The one that was deleted last had no message in its queues; give"
+                    "any earlier topic " + topic
+                            + ", if there was one. The one that was deleted last had no message in its queues; give"
                             + " a time before an earlier deletion with --at");
         }
     }
@@ -146,7 +148,12 @@ final class TopicRestore {
             throw new CliException(directory + " exists and is not from a restore; move it, or choose a --work-dir");
         }
         Files.createDirectories(directory);
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        }
         Files.write(sources, wanted);
+        session.output()
+                .note("the download has all topics, and stays in " + directory + " until this restore succeeds");
         spareBytes = RingPoint.requireSpace(directory, points);
     }
 

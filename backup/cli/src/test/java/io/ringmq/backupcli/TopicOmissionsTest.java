@@ -11,7 +11,9 @@ import io.ringmq.client.producer.Producer;
 import io.ringmq.client.simple.SimpleConsumer;
 import io.ringmq.raft.Polling;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,9 @@ class TopicOmissionsTest {
                 admin.topics().delete("emptied");
                 var unused = node.awaitPoints("a");
                 node.backup("restore --topic emptied --as copy").fails(1, "any earlier topic emptied");
+                assertEquals(
+                        PosixFilePermissions.fromString("rwx------"),
+                        Files.getPosixFilePermissions(dir.resolve("ringmq-restore-copy")));
                 node.backup("restore --topic reused --as former")
                         .fails(0, "goes into the cluster at " + node.nameserver);
 
