@@ -224,7 +224,9 @@ public final class TopicCommand {
             }
             if (shortensExpiration(options, topic) && topic.summary().messages() > 0) {
                 confirmation.confirm(
-                        session, "Delete the lite topics of " + name + " that have been idle for longer, read or not?");
+                        session,
+                        "From now on, delete each lite topic of " + name
+                                + " that is idle for longer than the new expiration, read or not?");
             }
             long hidden = messagesHiddenBy(options, topic);
             if (hidden > 0) {

@@ -47,7 +47,7 @@ record PlanReport(Plan plan, Risks risks) {
         risks.losses().print(output);
         int unlisted = plan.unlisted().size();
         if (unlisted > 0) {
-            output.note("Not in the files, and deleted only with --prune: "
+            output.note("Not in the files, and kept; --prune deletes them: "
                     + plan.unlisted().stream()
                             .limit(MAX_UNLISTED_SHOWN)
                             .map(key -> kind(key) + " " + key.name())

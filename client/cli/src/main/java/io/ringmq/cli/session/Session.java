@@ -136,7 +136,10 @@ public final class Session {
         List<String> topics = mayCreate ? List.of(topic, TopicNames.AUTO_CREATE_TEMPLATE) : List.of(topic);
         if (options.timeout == null && TopicProbe.areMissing(settings(), cluster.credentials(), topics)) {
             throw new CliException("there is no " + kind + " '" + topic + "' at " + cluster.nameservers()
-                    + "; see 'ringmq " + kind + " list', or create it with 'ringmq " + kind + " create " + topic + "'");
+                    + (TopicNames.isDeadLetter(topic)
+                            ? "; a group gets that topic with its first dead letter"
+                            : "; see 'ringmq " + kind + " list', or create it with 'ringmq " + kind + " create " + topic
+                                    + "'"));
         }
         return cluster;
     }

@@ -55,6 +55,7 @@ class ClusterResponsesTest {
     @Test
     void aTopicUnknownToTheNameserverIsReportedAsMissing() {
         assertTrue(run("produce typo hello").err().contains("there is no topic 'typo'"));
+        assertTrue(run("consume %DLQ%typo").err().contains("with its first dead letter"));
     }
 
     @Test
