@@ -125,7 +125,17 @@ class BackupIT {
         var unused = backup.awaitPoint(() -> shell.ok("topic create second-marker"));
         String line = "restore --topic %s --as recovered -n %s --credentials tools.yml"
                 .formatted(MixedTraffic.TOPIC, spec.namesrvAddress());
-        backup.run(spec.dir(), line.split(" ")).ok();
+        CommandRun restore = backup.run(spec.dir(), line.split(" "));
+        List<String> omissions = restore.err()
+                .lines()
+                .filter(each -> each.startsWith("left out:"))
+                .toList();
+        if (!omissions.isEmpty()) {
+            // What was popped at the loss has become a retry if its invisible time has ended since.
+            assertTrue(omissions.stream().allMatch(each -> each.contains("the retries of")), restore::toString);
+            restore = backup.run(spec.dir(), (line + " --allow-incomplete").split(" "));
+        }
+        restore.ok();
         assertHasOnce(messages, messages(shell, "recovered"));
     }
 

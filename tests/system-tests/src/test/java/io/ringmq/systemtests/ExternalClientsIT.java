@@ -114,7 +114,7 @@ class ExternalClientsIT {
                 long distinctBefore = distinctMessages(consumed);
                 sdk.send(Message.of("orders", body("sdk-" + phase)));
                 inside(survivor, "produce orders " + body("inside-" + phase));
-                sendAndLookUp(stock, phase);
+                sendAndLookUp(stock(StockVersion.V5_5_0), phase);
                 grpc.call("send", "topic", "events", "id", phase);
                 grpc.awaitIds("push", List.of(phase));
                 long expected = distinctBefore + PRODUCERS;
@@ -266,8 +266,13 @@ class ExternalClientsIT {
         return program;
     }
 
+    /** Names only the nameservers that run, because the first call of a new client fails if it picks a dead one. */
     private StockClient stock(StockRelease release) {
-        return new StockClient(DISTRIBUTION, release, externalNameservers, home.resolve(release.module()));
+        String running = IntStream.range(0, NODES)
+                .filter(node -> nodes.get(node).process().isPresent())
+                .mapToObj(node -> placement.hostOf(node) + ":19876")
+                .collect(Collectors.joining(";"));
+        return new StockClient(DISTRIBUTION, release, running, home.resolve(release.module()));
     }
 
     private void startCluster() throws IOException {
