@@ -1,6 +1,6 @@
 package io.ringmq.backupcli;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.raft.FreePorts;
 import io.ringmq.raft.Polling;
@@ -36,7 +36,9 @@ class InitCommandTest {
             node.set("backupUrl=file:" + other);
             node.start();
             awaitRefusal();
-            assertFalse(Files.exists(other));
+            // An archive that is still empty may move, and then writes its marker.
+            String[] written = other.resolve("ring-0").toFile().list((parent, name) -> !name.equals("archive"));
+            assertEquals(List.of(), written == null ? List.of() : List.of(written));
             node.backup("init").ok();
             awaitBackup(node);
 
