@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Release 0.3.0 beside this build, with a backup and an archived topic under load. In each mix of releases the ring
- * deletes its log, so that the store has the only copy of what that mix wrote.
+ * Release 0.3.0 beside this build, with a backup, a quota and an archived topic under load. In each mix of releases the
+ * ring deletes its log, so that the store has the only copy of what that mix wrote.
  */
 @LongRun
 @Isolated
@@ -41,14 +41,34 @@ class StoreUpgradeIT {
     @Test
     void eachReleaseContinuesAndRestoresTheStoreOfTheOther() throws IOException, InterruptedException {
         Distribution earlier = UpgradeIT.built(UpgradeIT.WITH_BACKUPS);
+        runUnderLoad(earlier, this::upgradeAndRollBack);
+        assertRestores("restored-by-current", Distribution.fromSystemProperty());
+        assertRestores("restored-by-earlier", earlier);
+        System.out.println(sends.ids("acked").size() + " acknowledged messages were read from both restored rings");
+    }
+
+    @Test
+    void theStoreOfTheEarlierReleaseContinuesAfterFinalize() throws IOException, InterruptedException {
+        runUnderLoad(UpgradeIT.built(UpgradeIT.WITH_BACKUPS), (old, current) -> upgradePermanently(current));
+        assertRestores("restored", Distribution.fromSystemProperty());
+    }
+
+    /** Gets two views of the same cluster, which differ in the release that they start nodes with. */
+    private interface Steps {
+        void run(LocalCluster old, LocalCluster current) throws IOException;
+    }
+
+    /** Starts a cluster of the earlier release, and stops it once a restore point has all that was sent during the steps. */
+    private void runUnderLoad(Distribution earlier, Steps steps) throws IOException {
         ClusterSpec spec = spec("production");
         try (LocalCluster old = LocalCluster.start(spec, earlier, await);
                 LocalCluster current = LocalCluster.open(spec.dir(), Distribution.fromSystemProperty(), await)) {
             try {
                 CommandShell shell = CommandShell.of(spec.namesrvAddress());
                 shell.ok("topic create " + TOPIC + " --queues 4 --retention 30d");
+                new LimitedTopic(old).create();
                 try (EventProcess unused = SteadySends.start(stock(current), TOPIC, sends)) {
-                    upgradeAndRollBack(old, current);
+                    steps.run(old, current);
                 }
                 var unused = store.awaitPoint(() -> shell.ok("topic create last"));
             } finally {
@@ -56,9 +76,6 @@ class StoreUpgradeIT {
             }
             current.discard();
         }
-        assertRestores("restored-by-current", Distribution.fromSystemProperty());
-        assertRestores("restored-by-earlier", earlier);
-        System.out.println(sends.ids("acked").size() + " acknowledged messages were read from both restored rings");
     }
 
     private ClusterSpec spec(String name) {
@@ -79,6 +96,15 @@ class StoreUpgradeIT {
         archiveWithLeader(1, current);
     }
 
+    private void upgradePermanently(LocalCluster current) throws IOException {
+        archiveWithLeader(0, current);
+        restart(current, 0, 1, 2);
+        AdminTool admin = new AdminTool(current);
+        admin.untilDone("finalize", "--yes");
+        assertTrue(admin.run("status").out().contains("ring-0 has feature level " + UpgradeIT.LATEST_LEVEL + "\n"));
+        archiveWithLeader(1, current);
+    }
+
     private static void restart(LocalCluster release, int... nodes) {
         for (int node : nodes) {
             release.terminate(node);
@@ -90,6 +116,7 @@ class StoreUpgradeIT {
     private void archiveWithLeader(int node, LocalCluster cluster) throws IOException {
         AdminTool admin = new AdminTool(cluster);
         admin.untilDone("transfer-leader", "ring-0", "--to", cluster.spec().nodeName(node));
+        new LimitedTopic(cluster).assertEnforced();
         int before = sends.ids("acked").size();
         await.until("more sends", TIMEOUT, () -> sends.ids("acked").size() >= before + SENDS_OF_A_STEP);
         ShortLog.lose(cluster);
@@ -111,6 +138,7 @@ class StoreUpgradeIT {
             try {
                 LocalCluster.start(spec, release, await).close();
                 assertHasEveryMessage(cluster);
+                new LimitedTopic(cluster).assertEnforced();
             } finally {
                 cluster.killAll();
             }

@@ -44,7 +44,7 @@ class UpgradeIT {
     static final Release WITH_BACKUPS =
             new Release("1d23d36", 4, "release 0.3.0, feature levels 1 to 4", "release 0.3.0, feature levels 1 to 4");
 
-    private static final int LATEST_LEVEL = 5;
+    static final int LATEST_LEVEL = 5;
     private static final String THIS_BUILD = "release " + VERSION + ", feature levels 1 to " + LATEST_LEVEL;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SENDS_OF_A_STEP = 200;
