@@ -386,7 +386,7 @@ class AwsClusterIT {
             assertEquals(NODES, early.replacedSince(before));
             assertSays(early.on(0, ADMIN + "status"), "feature level 1");
             assertSays(early.deploy("--finalize"), "no node had to be replaced");
-            assertSays(early.on(0, ADMIN + "status"), "feature level 4");
+            assertSays(early.on(0, ADMIN + "status"), "ring-0 has feature level " + UpgradeIT.LATEST_LEVEL);
         });
         assertEquals(images, early.instances("ImageId"));
         assertEquals("open", early.parameter("Security"));
