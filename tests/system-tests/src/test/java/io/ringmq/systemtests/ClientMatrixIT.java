@@ -209,7 +209,8 @@ class ClientMatrixIT {
         for (EmulatedClient client : chosen("clients", List.of(EmulatedClient.values()), Enum::name, sample)) {
             MatrixLog book = new MatrixLog();
             books.put(client.name(), book);
-            client.sendModes().forEach(mode -> foreign.add(new EmulatedProducer(harness, client, mode, TOPIC, book)));
+            EmulatedRoute route = new EmulatedRoute(harness, client, TOPIC);
+            client.sendModes().forEach(mode -> foreign.add(new EmulatedProducer(client, mode, TOPIC, route, book)));
         }
         assertFalse(books.isEmpty(), "ringmq.matrix.clients names no client");
         foreign.forEach(Thread::start);

@@ -1,27 +1,18 @@
 package io.ringmq.systemtests;
 
-import io.ringmq.cluster.ClusterView;
 import io.ringmq.cluster.process.Event;
-import io.ringmq.remoting.body.RouteBodies.BrokerData;
-import io.ringmq.remoting.body.RouteBodies.QueueData;
-import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.message.BatchBody;
 import io.ringmq.remoting.message.BatchEntry;
 import io.ringmq.remoting.message.MessageProperties;
-import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.HeaderEncoding;
-import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.systemtests.EmulatedClient.SendMode;
+import io.ringmq.systemtests.EmulatedRoute.Queue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -31,12 +22,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends in one mode like a {@link EmulatedClient}, at a steady rate until it is stopped. It uses the defaults of all
- * those clients: a route refresh every 30 s and a response timeout of 3 s. Reports the events of StockWays.
+ * Sends in one mode like a {@link EmulatedClient}, at a steady rate until it is stopped. It uses the default of all
+ * those clients: a response timeout of 3 s. Reports the events of StockWays.
  */
 final class EmulatedProducer extends Thread {
     private static final int TIMEOUT_MS = 3_000;
-    private static final long ROUTE_INTERVAL_MS = 30_000;
     private static final int KEYS = 16;
     private static final int BATCH = 3;
     private static final Pattern CODE = Pattern.compile("\"code\":(\\d+)");
@@ -44,33 +34,25 @@ final class EmulatedProducer extends Thread {
     private final EmulatedClient client;
     private final SendMode mode;
     private final String topic;
-    private final ClusterView view;
-    private final String namesrvAddress;
+    private final EmulatedRoute route;
     private final Consumer<Event> events;
     private final Clock clock = Clock.systemUTC();
     private final Map<String, RawConnection> connections = new HashMap<>();
-    private List<Queue> queues = List.of();
-    private long routeMs;
     private int next;
     private volatile boolean stopped;
 
     /**
      * @param events receives the events of each message, on this thread
      */
-    EmulatedProducer(
-            ClusterHarness harness, EmulatedClient client, SendMode mode, String topic, Consumer<Event> events) {
+    EmulatedProducer(EmulatedClient client, SendMode mode, String topic, EmulatedRoute route, Consumer<Event> events) {
         super("foreign-" + client + "-" + mode);
         this.client = client;
         this.mode = mode;
         this.topic = topic;
-        this.view = harness.cluster().view();
-        this.namesrvAddress = harness.cluster().spec().namesrvAddress();
+        this.route = route;
         this.events = events;
         setDaemon(true);
     }
-
-    /** A queue as a route names it. */
-    private record Queue(String broker, int id, String address) {}
 
     /** Stops, and returns when the send in flight has completed. */
     void end() throws InterruptedException {
@@ -104,7 +86,7 @@ final class EmulatedProducer extends Thread {
 
     /** Makes as many attempts as the client does, and returns the last error. */
     private String send(List<String> ids, int key) {
-        refreshRoute();
+        List<Queue> queues = route.queues();
         if (queues.isEmpty()) {
             return "no route";
         }
@@ -112,8 +94,8 @@ final class EmulatedProducer extends Thread {
         String problem = "";
         String lastBroker = "";
         for (int i = 0; i < attempts; i++) {
-            Queue queue = mode == SendMode.ORDERED ? queues.get(key % queues.size()) : nextQueue(lastBroker);
-            lastBroker = queue.broker;
+            Queue queue = mode == SendMode.ORDERED ? queues.get(key % queues.size()) : nextQueue(queues, lastBroker);
+            lastBroker = queue.broker();
             problem = attempt(queue, ids);
             if (problem.isEmpty()) {
                 return "";
@@ -122,71 +104,31 @@ final class EmulatedProducer extends Thread {
         return problem;
     }
 
-    private Queue nextQueue(String lastBroker) {
+    private Queue nextQueue(List<Queue> queues, String lastBroker) {
         for (int i = 0; i < queues.size(); i++) {
             Queue queue = queues.get(next++ % queues.size());
-            if (!queue.broker.equals(lastBroker)) {
+            if (!queue.broker().equals(lastBroker)) {
                 return queue;
             }
         }
         return queues.get(next++ % queues.size());
     }
 
-    private void refreshRoute() {
-        long now = clock.millis();
-        if (queues.isEmpty() || now - routeMs >= ROUTE_INTERVAL_MS) {
-            Command question = new Command(
-                    RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                    client.language,
-                    client.version,
-                    0,
-                    0,
-                    null,
-                    Map.of("topic", topic),
-                    Command.EMPTY_BODY,
-                    HeaderEncoding.JSON);
-            view.call(namesrvAddress, question)
-                    .filter(response -> response.body().hasRemaining())
-                    .ifPresent(response -> queues = queuesOf(TopicRoute.decode(response.body())));
-            routeMs = now;
-        }
-    }
-
-    private List<Queue> queuesOf(TopicRoute route) {
-        List<QueueData> names = new ArrayList<>(route.queueDatas());
-        if (client.reversesRoute) {
-            Collections.reverse(names);
-        }
-        Map<String, String> leaders = new HashMap<>();
-        for (BrokerData broker : route.brokerDatas()) {
-            String address = broker.brokerAddrs().get(0L);
-            if (address != null) {
-                leaders.put(broker.brokerName(), address);
-            }
-        }
-        return names.stream()
-                .filter(name -> leaders.containsKey(name.brokerName()))
-                .flatMap(name -> IntStream.range(0, name.writeQueueNums())
-                        .mapToObj(id -> new Queue(
-                                name.brokerName(), id, Objects.requireNonNull(leaders.get(name.brokerName())))))
-                .toList();
-    }
-
     private String attempt(Queue queue, List<String> ids) {
         boolean batch = mode == SendMode.BATCH;
         EmulatedClient.Sent sent = new EmulatedClient.Sent(
-                "foreign-" + client, topic, queue.id, clock.millis(), batch ? "" : properties(ids.get(0)), batch);
+                "foreign-" + client, topic, queue.id(), clock.millis(), batch ? "" : properties(ids.get(0)), batch);
         byte[] body = batch ? batch(ids) : bytes(ids.get(0));
         try {
-            RawConnection connection = connections.get(queue.address);
+            RawConnection connection = connections.get(queue.address());
             if (connection == null) {
-                connection = new RawConnection(queue.address, TIMEOUT_MS);
-                connections.put(queue.address, connection);
+                connection = new RawConnection(queue.address(), TIMEOUT_MS);
+                connections.put(queue.address(), connection);
             }
             connection.send(RawConnection.frame(client.header(sent, next, mode == SendMode.ONEWAY), body));
             return mode == SendMode.ONEWAY ? "" : problemOf(connection.readHeader());
         } catch (IOException e) {
-            RawConnection broken = connections.remove(queue.address);
+            RawConnection broken = connections.remove(queue.address());
             if (broken != null) {
                 close(broken);
             }
