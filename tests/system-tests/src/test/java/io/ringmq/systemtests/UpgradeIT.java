@@ -43,6 +43,8 @@ class UpgradeIT {
             new Release("4ffa26e", 3, "release 0.2.0, feature levels 1 to 3", "release 0.2.0, feature levels 1 to 3");
     static final Release WITH_BACKUPS =
             new Release("1d23d36", 4, "release 0.3.0, feature levels 1 to 4", "release 0.3.0, feature levels 1 to 4");
+    private static final Release WITH_LITE_TOPICS =
+            new Release("9f15e5c", 5, "release 0.4.0, feature levels 1 to 5", "release 0.4.0, feature levels 1 to 5");
 
     static final int LATEST_LEVEL = 5;
     private static final String THIS_BUILD = "release " + VERSION + ", feature levels 1 to " + LATEST_LEVEL;
@@ -64,6 +66,10 @@ class UpgradeIT {
         boolean hasGrpc() {
             return level >= WITH_BACKUPS.level;
         }
+
+        boolean hasLiteTopics() {
+            return level >= WITH_LITE_TOPICS.level;
+        }
     }
 
     @Test
@@ -84,6 +90,11 @@ class UpgradeIT {
     @Test
     void upgradesFromTheReleaseWithBackupsAndRollsBack() throws IOException, InterruptedException {
         thereAndBackAndThereAgainLosesNothing(WITH_BACKUPS);
+    }
+
+    @Test
+    void upgradesFromTheReleaseWithLiteTopicsAndRollsBack() throws IOException, InterruptedException {
+        thereAndBackAndThereAgainLosesNothing(WITH_LITE_TOPICS);
     }
 
     private static void thereAndBackAndThereAgainLosesNothing(Release release)
@@ -143,10 +154,10 @@ class UpgradeIT {
             if (earlier.needsFinalize()) {
                 assertRefused(admin.run("finalize", "--yes"), "upgrade all nodes first");
             }
-            checkLiteTopics(LiteUpgrade::assertRefused);
+            checkRefusal(LiteUpgrade::assertRefused);
             lead(2);
-            checkLiteTopics(LiteUpgrade::assertRefused);
-            checkLiteTopics(LiteUpgrade::assertGroupIsRefused);
+            checkRefusal(LiteUpgrade::assertRefused);
+            checkRefusal(LiteUpgrade::assertGroupIsRefused);
             copy(1, old);
             if (earlier.needsFinalize()) {
                 assertRefused(admin.run("finalize"), "runs " + earlier.inRefusal);
@@ -154,6 +165,12 @@ class UpgradeIT {
             // Until the next version is set, this build has the same name as the last release.
             String nodes = earlier.inStatus.equals(THIS_BUILD) ? " (n0, n1, n2)" : " (n0, n1)";
             assertTrue(admin.run("status").out().contains(earlier.inStatus + nodes));
+        }
+
+        private void checkRefusal(Consumer<LiteUpgrade> check) {
+            if (!earlier.hasLiteTopics()) {
+                checkLiteTopics(check);
+            }
         }
 
         private void checkLiteTopics(Consumer<LiteUpgrade> check) {
