@@ -1,5 +1,6 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.rpc.DiskReport;
 import io.ringmq.raft.rpc.Introduction;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ public interface Introductions {
 
     /** Changes what this node reports about its service to readers. */
     void announce(Introduction.ReaderSupport reading);
+
+    /** Changes what this node reports about its disk. */
+    void announce(DiskReport disk);
 
     /**
      * Returns the latest reports of the other voters and learners, which are polled every few seconds. A member that

@@ -1,6 +1,7 @@
 package io.ringmq.raft;
 
 import io.ringmq.raft.rpc.CommitNotifier;
+import io.ringmq.raft.rpc.DiskReport;
 import io.ringmq.raft.rpc.Introduction;
 import io.ringmq.raft.rpc.PeerView;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class MemberIntroductions implements Introductions {
     private final AtomicBoolean refused = new AtomicBoolean();
     private volatile Map<RaftPeer, Introduction> known = Map.of();
     private volatile Introduction.ReaderSupport reading = Introduction.ReaderSupport.NONE;
+    private volatile @Nullable DiskReport disk;
 
     /**
      * Creates an empty registry.
@@ -49,12 +52,17 @@ final class MemberIntroductions implements Introductions {
 
     @Override
     public Introduction own() {
-        return guards.introduction().get().withReading(reading);
+        return guards.introduction().get().withReading(reading).withDisk(disk);
     }
 
     @Override
     public void announce(Introduction.ReaderSupport now) {
         reading = now;
+    }
+
+    @Override
+    public void announce(DiskReport now) {
+        disk = now;
     }
 
     @Override

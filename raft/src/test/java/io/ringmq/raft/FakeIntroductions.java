@@ -1,5 +1,6 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.rpc.DiskReport;
 import io.ringmq.raft.rpc.Introduction;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,11 @@ public final class FakeIntroductions implements Introductions {
     @Override
     public void announce(Introduction.ReaderSupport reading) {
         introduction = introduction.withReading(reading);
+    }
+
+    @Override
+    public void announce(DiskReport disk) {
+        introduction = introduction.withDisk(disk);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.ringmq.raft;
 
+import io.ringmq.raft.GroupMembership.MembershipException;
 import io.ringmq.raft.GroupMembership.MembershipException.Reason;
+import io.ringmq.raft.GroupMembership.MembershipView;
 import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.ProposalException.NotLeaderException;
 import io.ringmq.raft.SimulatedRaft.Members;
+import io.ringmq.raft.rpc.DiskReport;
 import io.ringmq.raft.rpc.Introduction;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -185,6 +188,11 @@ public final class SimulatedMembership implements GroupMembership, Introductions
     @Override
     public void announce(Introduction.ReaderSupport reading) {
         own = own.withReading(reading);
+    }
+
+    @Override
+    public void announce(DiskReport disk) {
+        own = own.withDisk(disk);
     }
 
     @Override

@@ -51,6 +51,9 @@ public final class SoloRaftGroup implements RaftGroup {
 
     private final GroupStats stats = GroupStats.startingNow(Clock.systemUTC(), nanos::get, 1);
     public final FakeIntroductions introductions = new FakeIntroductions();
+
+    /** The snapshots, if the test needs any. */
+    public @Nullable Snapshots snapshots;
     /** Members that this group lists but never contacts. */
     public final List<RaftPeer> learners = new ArrayList<>();
 
@@ -268,7 +271,7 @@ public final class SoloRaftGroup implements RaftGroup {
 
     @Override
     public Snapshots snapshots() {
-        return new NoSnapshots(name);
+        return Objects.requireNonNullElseGet(snapshots, () -> new NoSnapshots(name));
     }
 
     @Override

@@ -8,8 +8,7 @@ import io.ringmq.broker.config.BrokerConfig;
 import io.ringmq.broker.config.MonitoringSettings;
 import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.metrics.NodeMonitor;
-import io.ringmq.broker.retention.RetainedLog;
-import io.ringmq.broker.retention.Retention;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.ring.ServedRings;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.broker.state.FeatureLevel;
@@ -46,7 +45,6 @@ import io.ringmq.server.http.HttpServer;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokerProcess implements AutoCloseable {
     private static final long WATCH_INTERVAL_MS = 1_000;
     private static final long CONSOLE_TICK_MS = 1_000;
-    private static final long RETENTION_INTERVAL_MS = 10_000;
+
     private static final long SCRUB_BYTES_PER_SECOND = 8L << 20;
     private static final long CERTIFICATES_INTERVAL_MS = 10_000;
     private static final long SCRUB_DELAY_MS = 600_000;
@@ -172,7 +170,7 @@ public final class BrokerProcess implements AutoCloseable {
             drainGrpc = NodeGrpc.open(config, services, loops, resources);
         }
         stopBlockers = host::stopBlockers;
-        startRetention(data, timer, executor);
+
         startScrubbing(scrubber);
         watch(timer, space);
         if (certificates != null) {
@@ -184,8 +182,11 @@ public final class BrokerProcess implements AutoCloseable {
         DiskSpace space = new DiskSpace(
                 data::usage,
                 config.storage().minFreeDiskBytes(),
-                config.storage().retention().ratios().warningPercent(),
-                () -> rings.stream().flatMap(RingSlot::retained).anyMatch(RetainedLog::waitsForBackup));
+                () -> rings.stream()
+                        .flatMap(RingSlot::retention)
+                        .mapToLong(RetentionFeature::storedBytes)
+                        .sum(),
+                () -> rings.stream().flatMap(RingSlot::retention).anyMatch(RetentionFeature::waitsForUpload));
         space.check();
         return space;
     }
@@ -348,18 +349,6 @@ public final class BrokerProcess implements AutoCloseable {
         } catch (ConnectionFailedException e) {
             throw new IOException("embeddedNamesrvPort: " + e.getMessage(), e);
         }
-    }
-
-    /** Starts retention, which deletes old or excess segments until the process ends. */
-    private void startRetention(DataDirectory data, ScheduledTimer timer, DutyPool executor) {
-        Retention retention = new Retention(
-                config.storage().retention(),
-                data::usage,
-                Clock.system(ZoneId.systemDefault()),
-                timer,
-                executor,
-                () -> rings.stream().flatMap(RingSlot::retained).toList());
-        resources.add(retention).every(RETENTION_INTERVAL_MS);
     }
 
     /** Starts the daily scrubbing of the logs. */

@@ -66,6 +66,8 @@ record DevNode(Path directory, boolean temporary, @Nullable Integer port) {
                 "backupUrl",
                 "file:" + directory.toAbsolutePath().resolve("backup"),
                 // A workstation's disk is often permanently close to full.
+                "diskMaxUsedSpaceRatio",
+                "100",
                 "diskSpaceWarningLevelRatio",
                 "100",
                 "diskSpaceCleanForciblyRatio",

@@ -2,9 +2,9 @@ package io.ringmq.broker.main;
 
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
-import io.ringmq.broker.retention.Retention;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,24 +19,40 @@ final class DiskSpace implements WriteGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
-    private final Retention.Gauge gauge;
+    private final Gauge gauge;
     private final long minFreeBytes;
-    private final int warningPercent;
+    private final LongSupplier storedBytes;
     private final BooleanSupplier waitsForBackup;
     private volatile @Nullable String refusalReason;
     private volatile long sizeBytes;
 
+    /** The source of the disk usage. */
+    @FunctionalInterface
+    interface Gauge {
+        DiskUsage usage() throws IOException;
+    }
+
     /**
      * Creates a gate.
      *
-     * @param warningPercent the disk usage above which writes are refused, even if enough bytes are free
+     * @param storedBytes see {@link WriteGate#storedBytes}
      * @param waitsForBackup whether segments are kept only because they have not been uploaded
      */
-    DiskSpace(Retention.Gauge gauge, long minFreeBytes, int warningPercent, BooleanSupplier waitsForBackup) {
+    DiskSpace(Gauge gauge, long minFreeBytes, LongSupplier storedBytes, BooleanSupplier waitsForBackup) {
         this.waitsForBackup = waitsForBackup;
         this.gauge = gauge;
         this.minFreeBytes = minFreeBytes;
-        this.warningPercent = warningPercent;
+        this.storedBytes = storedBytes;
+    }
+
+    @Override
+    public long minFreeBytes() {
+        return minFreeBytes;
+    }
+
+    @Override
+    public long storedBytes() {
+        return storedBytes.getAsLong();
     }
 
     @Override
@@ -100,13 +116,10 @@ final class DiskSpace implements WriteGate {
     private @Nullable String reason(DiskUsage usage) {
         if (usage.usableBytes() < minFreeBytes) {
             return "the broker's disk is full (" + usage.usableBytes() + " bytes free, minFreeDiskBytes is "
-                    + minFreeBytes + "); " + remedy("free some space or add a disk");
+                    + minFreeBytes + "); "
+                    + remedy("free some space or add a disk; 'ringmq topic list' shows who holds it");
         }
-        if (usage.usedPercent() > warningPercent) {
-            return "the broker's disk is full (" + (long) usage.usedPercent()
-                    + " percent used, diskSpaceWarningLevelRatio is " + warningPercent
-                    + "); " + remedy("free some space, add a disk or keep less (fileReservedTime, maxLogBytes)");
-        }
+
         return null;
     }
 

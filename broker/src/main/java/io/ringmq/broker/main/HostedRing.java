@@ -4,7 +4,7 @@ import io.ringmq.backup.upload.FinalUploads;
 import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.cluster.MemberAddresses;
-import io.ringmq.broker.retention.RetainedLog;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.ring.Departure;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.scrub.Scrubber;
@@ -12,12 +12,10 @@ import io.ringmq.raft.RaftStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A ring that serves clients on this node, with the resources that it owns. */
 final class HostedRing implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(HostedRing.class);
+
     private static final long UNREGISTER_TIMEOUT_MS = 1_000;
 
     private final Ring ring;
@@ -37,27 +35,8 @@ final class HostedRing implements AutoCloseable {
         this.resources = resources;
     }
 
-    /** Returns the ring's log, for retention. */
-    RetainedLog retained() {
-        return new RetainedLog(
-                ring.group().name(),
-                ring.group().log(),
-                ring::oldestPendingOffset,
-                ring::trimIndex,
-                this::takeSnapshot,
-                ring.view()::changedSettings,
-                ring::uploadHold);
-    }
-
-    private void takeSnapshot() {
-        ring.group().snapshots().take().whenComplete((index, failure) -> {
-            if (failure != null) {
-                LOG.warn(
-                        "ring {}: no snapshot could be taken to free disk space",
-                        ring.group().name(),
-                        failure);
-            }
-        });
+    RetentionFeature retention() {
+        return ring.retention();
     }
 
     /** Returns the ring's log, for scrubbing. */

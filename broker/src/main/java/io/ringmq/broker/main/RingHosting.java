@@ -42,6 +42,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -249,7 +250,7 @@ final class RingHosting {
 
     private RingRuntime runtime(RingEndpoint endpoint, DutyPool executor, Workers workers, Closer resources)
             throws IOException {
-        Clock clock = Clock.systemUTC();
+        Clock clock = Clock.system(ZoneId.systemDefault());
         LongSupplier uptimeMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         Random random = new Random();
         InetAddress address = InetAddress.getByName(config.network().advertisedAddress());

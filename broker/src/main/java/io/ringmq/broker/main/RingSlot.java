@@ -3,7 +3,7 @@ package io.ringmq.broker.main;
 import io.ringmq.broker.access.RingGate;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.config.RingEndpoint;
-import io.ringmq.broker.retention.RetainedLog;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.ring.Departure;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.raft.RaftStatus;
@@ -63,8 +63,8 @@ final class RingSlot implements AutoCloseable {
     }
 
     /** Returns the ring's log for retention, or nothing while the ring is closed. */
-    Stream<RetainedLog> retained() {
-        return Stream.ofNullable(ring).map(HostedRing::retained);
+    Stream<RetentionFeature> retention() {
+        return Stream.ofNullable(ring).map(HostedRing::retention);
     }
 
     /** Returns the ring's log for scrubbing, or nothing while the ring is closed. */

@@ -163,7 +163,7 @@ class NodeResourcesTest {
     @Test
     void writesAreRefusedWhileTheDiskIsFull() {
         AtomicLong free = new AtomicLong(100);
-        DiskSpace space = new DiskSpace(() -> new DiskUsage(10, free.get()), 50, 90, () -> false);
+        DiskSpace space = new DiskSpace(() -> new DiskUsage(10, free.get()), 50, () -> 0, () -> false);
         space.check();
         assertNull(space.refusalReason());
 
@@ -177,20 +177,8 @@ class NodeResourcesTest {
     }
 
     @Test
-    void writesAreRefusedAtTheWarningRatioToo() {
-        AtomicLong used = new AtomicLong(900);
-        DiskSpace space = new DiskSpace(() -> new DiskUsage(used.get(), 1_000 - used.get()), 50, 90, () -> false);
-        space.check();
-        assertNull(space.refusalReason(), "not exceeded yet");
-
-        used.set(901);
-        space.check();
-        assertTrue(String.valueOf(space.refusalReason()).contains("diskSpaceWarningLevelRatio is 90"));
-    }
-
-    @Test
     void aRefusalNamesTheBackupIfThatKeepsTheLog() {
-        DiskSpace space = new DiskSpace(() -> new DiskUsage(901, 99), 50, 90, () -> true);
+        DiskSpace space = new DiskSpace(() -> new DiskUsage(951, 49), 50, () -> 0, () -> true);
         space.check();
 
         assertTrue(String.valueOf(space.refusalReason()).contains("backupWhenDiskFull=gap"));
@@ -203,7 +191,7 @@ class NodeResourcesTest {
                     throw new IOException("gone");
                 },
                 50,
-                90,
+                () -> 0,
                 () -> false);
         space.check();
         assertNotNull(space.refusalReason());

@@ -119,12 +119,13 @@ public final class CopySource implements AutoCloseable {
         if (sessions.size() >= MAX_SESSIONS) {
             throw new CopyRefusedException(MAX_SESSIONS + " copies are already in progress, try again later");
         }
+        // Read the start first. A later snapshot has the packs of everything before it.
+        ChainPoint start = log.start();
         Manifest manifest = files.lease();
         if (manifest == null) {
             takeSnapshot.run();
             throw new CopyRefusedException("there is no snapshot yet; one is being taken, try again");
         }
-        ChainPoint start = log.start();
         SegmentLease lease;
         try {
             lease = log.lease(start.endOffset());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node reports about itself to its peers, as the last part of a {@link PeerView}. Release 0.1.0 neither sends
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
  *  ..    external addresses, if anything follows: number (2 bytes), for each the name of a ring and the address
  *  ..    {@link Lifecycle}, if anything follows: the name of the stop, number (2 bytes), for each a group
  *  ..    client ports, if anything follows: number (2 bytes), for each the name of a ring and the port (2 bytes)
+ *  ..    {@link DiskReport}, if anything follows
  * </pre>
  *
  * @param release the node's release, or empty if it does not report one
@@ -37,6 +39,7 @@ import java.util.regex.Pattern;
  * @param externalAddresses the {@code host:port} at which external clients reach the node, by ring
  * @param lifecycle what is about to end on the node
  * @param clientPorts the node's client port, by ring
+ * @param disk the disk and the log of the node's replica, or null if they are not reported
  */
 public record Introduction(
         String release,
@@ -48,7 +51,8 @@ public record Introduction(
         ReaderSupport reading,
         Map<String, String> externalAddresses,
         Lifecycle lifecycle,
-        Map<String, Integer> clientPorts) {
+        Map<String, Integer> clientPorts,
+        @Nullable DiskReport disk) {
 
     /** The introduction of a node that reports nothing. */
     public static final Introduction NONE = new Introduction("", 1, 1, 0, 0, List.of());
@@ -171,7 +175,8 @@ public record Introduction(
                 ReaderSupport.NONE,
                 Map.of(),
                 Lifecycle.NONE,
-                Map.of());
+                Map.of(),
+                null);
     }
 
     public Introduction withReading(ReaderSupport other) {
@@ -185,12 +190,23 @@ public record Introduction(
                 other,
                 externalAddresses,
                 lifecycle,
-                clientPorts);
+                clientPorts,
+                disk);
     }
 
     public Introduction withExternalAddresses(Map<String, String> byRing) {
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, byRing, lifecycle, clientPorts);
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                reading,
+                byRing,
+                lifecycle,
+                clientPorts,
+                disk);
     }
 
     public Introduction withLifecycle(Lifecycle other) {
@@ -204,7 +220,8 @@ public record Introduction(
                 reading,
                 externalAddresses,
                 other,
-                clientPorts);
+                clientPorts,
+                disk);
     }
 
     public Introduction withClientPorts(Map<String, Integer> byRing) {
@@ -218,7 +235,23 @@ public record Introduction(
                 reading,
                 externalAddresses,
                 lifecycle,
-                byRing);
+                byRing,
+                disk);
+    }
+
+    public Introduction withDisk(@Nullable DiskReport other) {
+        return new Introduction(
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                reading,
+                externalAddresses,
+                lifecycle,
+                clientPorts,
+                other);
     }
 
     /** Returns whether the node reports that a group is retired. */
@@ -272,7 +305,8 @@ public record Introduction(
             out.writeUTF(setting.key);
             out.writeUTF(setting.value);
         }
-        boolean hasLifecycle = !lifecycle.equals(Lifecycle.NONE) || !clientPorts.isEmpty();
+        boolean hasPorts = !clientPorts.isEmpty() || disk != null;
+        boolean hasLifecycle = !lifecycle.equals(Lifecycle.NONE) || hasPorts;
         if (!reading.equals(ReaderSupport.NONE) || !externalAddresses.isEmpty() || hasLifecycle) {
             reading.write(out);
         }
@@ -286,12 +320,15 @@ public record Introduction(
         if (hasLifecycle) {
             lifecycle.write(out);
         }
-        if (!clientPorts.isEmpty()) {
+        if (hasPorts) {
             out.writeShort(clientPorts.size());
             for (Map.Entry<String, Integer> ring : clientPorts.entrySet()) {
                 out.writeUTF(ring.getKey());
                 out.writeShort(ring.getValue());
             }
+        }
+        if (disk != null) {
+            disk.write(out);
         }
     }
 
@@ -317,7 +354,17 @@ public record Introduction(
             ports.put(text(in), in.readUnsignedShort());
         }
         return new Introduction(
-                release, minLevel, maxLevel, heapBytes, diskBytes, settings, reading, external, lifecycle, ports);
+                release,
+                minLevel,
+                maxLevel,
+                heapBytes,
+                diskBytes,
+                settings,
+                reading,
+                external,
+                lifecycle,
+                ports,
+                in.available() > 0 ? DiskReport.read(in) : null);
     }
 
     /**

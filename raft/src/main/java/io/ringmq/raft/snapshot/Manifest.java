@@ -26,7 +26,7 @@ public record Manifest(
         int level) {
 
     /** The highest feature level whose snapshots this release reads. */
-    public static final int LATEST_LEVEL = 5;
+    public static final int LATEST_LEVEL = 6;
 
     /**
      * A file of the state.

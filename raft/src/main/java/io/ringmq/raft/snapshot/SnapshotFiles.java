@@ -2,6 +2,7 @@ package io.ringmq.raft.snapshot;
 
 import io.ringmq.store.disk.NioDisk;
 import io.ringmq.store.disk.NumberedFiles;
+import io.ringmq.store.state.StateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -331,10 +332,10 @@ public final class SnapshotFiles {
         FileTree.syncDirectory(root);
     }
 
-    /** Hard-links SST and blob files, which RocksDB never modifies, and copies all other files. */
+    /** Hard-links SST files, blob files and packs, which are never modified, and copies all other files. */
     static void linkOrCopy(Path from, Path to) throws IOException {
         String name = from.toString();
-        if (name.endsWith(".sst") || name.endsWith(".blob")) {
+        if (name.endsWith(".sst") || name.endsWith(".blob") || name.endsWith(StateFiles.SUFFIX)) {
             Files.createLink(to, from);
         } else {
             Files.copy(from, to);

@@ -307,6 +307,21 @@ public final class RequestCode {
     /** Lists the groups that read a ring's topics, with the messages that each has not consumed. */
     public static final int LIST_BACKLOGS = 9231;
 
+    /** RingMQ-specific: returns a page of a {@code StorageBody}, which tells what fills a ring's disks. */
+    public static final int DESCRIBE_STORAGE = 9232;
+
+    /** RingMQ-specific: deletes all messages in the queues of a topic. */
+    public static final int PURGE_TOPIC = 9233;
+
+    /** RingMQ-specific: returns the recorded losses of a ring, as a list of {@code LossBody}. */
+    public static final int LIST_LOSSES = 9234;
+
+    /** RingMQ-specific: forgets recorded losses. */
+    public static final int DISMISS_LOSSES = 9235;
+
+    /** RingMQ-specific, between the replicas of a ring: returns consecutive messages of a queue as they are stored. */
+    public static final int READ_STORED_MESSAGES = 9236;
+
     /** RingMQ-specific, handled by the transport: checks that the peer is alive and how far it has read. */
     public static final int PING = 9301;
 

@@ -55,6 +55,7 @@ final class RequestSpecs {
         table.pullsAndPops();
         table.members();
         table.offsets();
+        table.storage();
         table.tables();
         table.liteTopics();
         table.topicsAndGroups();
@@ -172,6 +173,15 @@ final class RequestSpecs {
         // The handler requires Get on the cluster if the request names neither a topic nor a group.
         ring(LIST_BACKLOGS, SURVEY, LEADER, 3_000, NO_BODY, LARGE_RESPONSE)
                 .read(listedTopics("topic", GET), listedGroups("consumerGroup", GET));
+    }
+
+    private void storage() {
+        // The handlers of these two omit what the caller may not see.
+        ring(DESCRIBE_STORAGE, SURVEY, LEADER, 3_000, NO_BODY, LARGE_RESPONSE).read(listedTopics("topic", GET));
+        ring(LIST_LOSSES, BOUNDED, PREFER_LEADER, 3_000, NO_BODY).read();
+        ring(DISMISS_LOSSES, EVENT_LOOP, LEADER, 3_000, NO_BODY).change(cluster(UPDATE));
+        ring(PURGE_TOPIC, BOUNDED, LEADER, 3_000, NO_BODY).maxWait(COPY_WAIT_MS).change(topic(DELETE));
+        ring(READ_STORED_MESSAGES, BOUNDED, NO_BODY, LARGE_RESPONSE).level(ADMIN_KEY, TRAFFIC);
     }
 
     private void tables() {

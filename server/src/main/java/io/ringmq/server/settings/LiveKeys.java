@@ -1,5 +1,6 @@
 package io.ringmq.server.settings;
 
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.settings.SettingValues;
 import io.ringmq.server.value.ByteSize;
 import io.ringmq.server.value.Limits;
@@ -18,20 +19,29 @@ public final class LiveKeys {
             TimeUnit.HOURS,
             1,
             87_600,
-            "Hours for which a log segment is kept after its last write. It is then deleted during deleteWhen, or at"
-                    + " once if disk usage exceeds diskMaxUsedSpaceRatio.");
+            "Hours for which messages that [nobody needs](../retention.md) are kept. If the nodes' files differ, the highest value applies.");
+
+    /** The value of {@link #DEFAULT_TOPIC_RETENTION} with which topics have no retention by default. */
+    public static final String NO_RETENTION = "none";
+
+    public static final SettingKey<String> DEFAULT_TOPIC_RETENTION = SettingKey.plain(
+            "defaultTopicRetention",
+            NO_RETENTION,
+            "1s to 36500d, or none",
+            "The age at which messages are deleted even if a group needs them, in every topic without a retention of its own.",
+            text -> text.equals(NO_RETENTION) ? text : TopicRetention.format(TopicRetention.require(text)));
+
     public static final SettingKey<Set<Integer>> DELETE_WHEN = SettingKey.plain(
             "deleteWhen",
             "04",
             "hours from 00 to 23, separated by ';' or ','",
-            "The hours of the day, in the time zone of the machine, in which old segments are deleted.",
+            "The hours of the day, in the time zone of the machine, in which messages older than fileReservedTime are deleted.",
             LiveKeys::parseHours);
     public static final SettingKey<Long> MAX_LOG_BYTES = SettingKey.plain(
             "maxLogBytes",
             "unlimited",
             "16MiB or more, or unlimited",
-            "Maximum size of one ring's log on this node. Above it the oldest segments are deleted, regardless of their"
-                    + " age and of deleteWhen.",
+            "Maximum size of one ring's log. Messages before that count as older than fileReservedTime, and needed ones move into packs. If the nodes' files differ, the highest value applies.",
             LiveKeys::maxLogBytes);
     public static final SettingKey<Integer> MAX_MESSAGE_BYTES = SettingKey.plain(
             "maxMessageBytes",
@@ -84,6 +94,7 @@ public final class LiveKeys {
 
     public static final List<SettingKey<?>> ALL = List.of(
             FILE_RESERVED_TIME,
+            DEFAULT_TOPIC_RETENTION,
             DELETE_WHEN,
             MAX_LOG_BYTES,
             MAX_MESSAGE_BYTES,

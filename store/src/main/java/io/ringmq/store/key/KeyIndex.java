@@ -7,8 +7,10 @@ import io.ringmq.store.state.StateEntry;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ public final class KeyIndex {
     private static final int GIB_SHIFT = 30;
     private static final int GIB_BYTES = Integer.BYTES;
     private static final int GROUP_BYTES = GIB_BYTES + 1;
+    private static final int FIRST_BYTES = 1 << Byte.SIZE;
     private static final int SLOT_PREFIX = -1;
 
     private final StateStore store;
@@ -170,12 +173,7 @@ public final class KeyIndex {
 
     /** Returns the last coalesced record at or before the given GiB and first byte. */
     private @Nullable StateEntry floor(int gib, int firstByte) {
-        byte[] upperBound = ByteBuffer.allocate(GROUP_BYTES + Long.BYTES)
-                .putInt(gib)
-                .put((byte) firstByte)
-                .putLong(Long.MAX_VALUE)
-                .array();
-        return store.floor(Family.KEY_INDEX, upperBound, 0);
+        return store.floor(Family.KEY_INDEX, groupKey(gib, firstByte, Long.MAX_VALUE), 0);
     }
 
     private void scan(int gib, int firstByte, KeyQuery query, KeyMatches found) {
@@ -207,11 +205,58 @@ public final class KeyIndex {
         }
     }
 
+    /**
+     * Deletes the coalesced keys of the messages in a range of physical offsets, except of those that are kept. One thread may call this
+     * concurrently with the thread that adds keys.
+     */
+    public void trim(long fromOffset, long toOffset, LongPredicate isKept) {
+        long firstBase = Math.max(0, fromOffset - 2 * KeyRun.MAX_SPAN_BYTES);
+        LongPredicate stays = offset -> offset < fromOffset || offset >= toOffset || isKept.test(offset);
+        long gib = (toOffset - 1) >> GIB_SHIFT;
+        while (gib >= firstBase >> GIB_SHIFT) {
+            StateEntry last = floor((int) gib, FIRST_BYTES - 1);
+            gib = last == null ? -1 : ByteBuffer.wrap(last.key()).getInt(0);
+            for (int first = 0; gib >= firstBase >> GIB_SHIFT && first < FIRST_BYTES; first++) {
+                filter(KeyRange.of(groupKey(gib, first, firstBase), groupKey(gib, first, toOffset)), stays);
+            }
+            gib--;
+        }
+    }
+
+    private void filter(KeyRange records, LongPredicate stays) {
+        List<StateEntry> changed = new ArrayList<>();
+        store.scan(Family.KEY_INDEX, records, StateStore.Direction.ASCENDING, (key, value) -> {
+            KeyRun run = KeyRun.decode(value, Integer.MAX_VALUE);
+            KeyRun kept = run.filter(stays);
+            if (kept.size() < run.size()) {
+                changed.add(new StateEntry(key, kept.size() == 0 ? new byte[0] : kept.encode()));
+            }
+            return true;
+        });
+        if (changed.isEmpty()) {
+            return;
+        }
+        try (StateBatch batch = store.newBatch()) {
+            for (StateEntry record : changed) {
+                if (record.value().length == 0) {
+                    batch.delete(Family.KEY_INDEX, record.key());
+                } else {
+                    batch.put(Family.KEY_INDEX, record.key(), record.value());
+                }
+            }
+            batch.prune();
+        }
+    }
+
     private static byte[] groupKey(KeyRun run) {
+        return groupKey(run.base() >> GIB_SHIFT, run.firstByte(), run.base());
+    }
+
+    private static byte[] groupKey(long gib, int firstByte, long base) {
         return ByteBuffer.allocate(GROUP_BYTES + Long.BYTES)
-                .putInt((int) (run.base() >> GIB_SHIFT))
-                .put((byte) run.firstByte())
-                .putLong(run.base())
+                .putInt((int) gib)
+                .put((byte) firstByte)
+                .putLong(base)
                 .array();
     }
 

@@ -4,6 +4,7 @@ import io.ringmq.store.state.StateStoreException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * A sequence of keys in the order of their messages. It is encoded as this record:
@@ -112,6 +113,17 @@ final class KeyRun {
                 visitor.accept(part);
             }
         }
+    }
+
+    /** Returns the keys whose physical offsets pass a test. */
+    KeyRun filter(LongPredicate test) {
+        KeyRun kept = new KeyRun();
+        for (int i = 0; i < size; i++) {
+            if (test.test(offsets[i])) {
+                kept.append(hashes[i], offsets[i], timesMs[i]);
+            }
+        }
+        return kept;
     }
 
     int firstByte() {

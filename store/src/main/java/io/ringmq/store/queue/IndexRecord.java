@@ -13,8 +13,9 @@ import java.util.List;
  *
  * <pre>
  *  size    field
- *  1       format version, 1
+ *  1       format version, 1 or 2
  *  varint  number of messages, at least 1
+ *  varint  in version 2: the size of the queue's earlier messages that are in records of this version
  *  ---- for each message ----
  *  varint  bytes between the end of the message before and this one; for the first: its physical offset
  *  varint  size in bytes
@@ -24,16 +25,23 @@ import java.util.List;
  */
 final class IndexRecord {
 
+    /** Stands for the size of the earlier messages in a record that does not have it. */
+    static final long UNCOUNTED = -1;
+
     private static final byte VERSION = 1;
+    private static final byte COUNTING_VERSION = 2;
     private static final int MAX_VARINT_BYTES = 10;
     private static final int MAX_MESSAGE_BYTES = 4 * MAX_VARINT_BYTES;
 
     private IndexRecord() {}
 
-    static byte[] encode(List<IndexedMessage> messages) {
-        ByteBuffer out = ByteBuffer.allocate(1 + MAX_VARINT_BYTES + messages.size() * MAX_MESSAGE_BYTES);
-        out.put(VERSION);
+    static byte[] encode(List<IndexedMessage> messages, long bytesBefore) {
+        ByteBuffer out = ByteBuffer.allocate(1 + 2 * MAX_VARINT_BYTES + messages.size() * MAX_MESSAGE_BYTES);
+        out.put(bytesBefore == UNCOUNTED ? VERSION : COUNTING_VERSION);
         putVarint(out, messages.size());
+        if (bytesBefore != UNCOUNTED) {
+            putVarint(out, bytesBefore);
+        }
         long end = 0;
         long timestampMs = 0;
         for (IndexedMessage message : messages) {
@@ -91,12 +99,23 @@ final class IndexRecord {
         }
     }
 
+    /** Returns the size of the queue's counted messages before a record, or {@link #UNCOUNTED}. The record must have been decoded. */
+    static long bytesBefore(byte[] record) {
+        ByteBuffer in = ByteBuffer.wrap(record).position(1);
+        long unused = getVarint(in);
+        return record[0] == COUNTING_VERSION ? getVarint(in) : UNCOUNTED;
+    }
+
+    /** Reads the fields before the first message, and returns the number of messages. */
     private static int count(ByteBuffer in) {
         byte version = in.get();
         long count = getVarint(in);
-        if (version != VERSION || count < 1 || count > in.remaining()) {
+        if ((version != VERSION && version != COUNTING_VERSION) || count < 1 || count > in.remaining()) {
             throw new StateStoreException("queue index record of version " + version + " with " + count
                     + " messages in " + in.remaining() + " bytes is not known here");
+        }
+        if (version == COUNTING_VERSION) {
+            long unused = getVarint(in);
         }
         return (int) count;
     }

@@ -33,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The value is an {@link IndexRecord}. Reads are thread-safe and see what has been written to the store.
  */
 public final class QueueIndex {
+    /** Stands for the size of the earlier messages where a record must not have it. */
+    public static final long UNCOUNTED = IndexRecord.UNCOUNTED;
+
+    /** The number of places at which the size of uncounted messages is sampled, and the messages at each. */
+    private static final int SAMPLES = 16;
+
+    private static final int SAMPLE_MESSAGES = 64;
 
     private static final int TOPIC_BYTES = Integer.BYTES;
     private static final int QUEUE_BYTES = TOPIC_BYTES + Integer.BYTES;
@@ -66,14 +73,21 @@ public final class QueueIndex {
      * Appends messages that are consecutive in the log to a queue.
      *
      * @param baseOffset the queue offset of the first message; the caller must keep a queue's offsets contiguous
+     * @param bytesBefore the size of the queue's counted messages so far, or {@link #UNCOUNTED}
      * @param messages at least one message
      */
-    public void append(StateBatch batch, int topicId, int queueId, long baseOffset, List<IndexedMessage> messages) {
+    public void append(
+            StateBatch batch,
+            int topicId,
+            int queueId,
+            long baseOffset,
+            long bytesBefore,
+            List<IndexedMessage> messages) {
         if (messages.isEmpty() || baseOffset < 0) {
             throw new IllegalStateException(
                     "an index record needs messages and a queue offset >= 0, not " + messages + " at " + baseOffset);
         }
-        batch.put(Family.QUEUE_INDEX, key(topicId, queueId, baseOffset), IndexRecord.encode(messages));
+        batch.put(Family.QUEUE_INDEX, key(topicId, queueId, baseOffset), IndexRecord.encode(messages, bytesBefore));
     }
 
     /** Receives the end offsets of queues. */
@@ -83,15 +97,20 @@ public final class QueueIndex {
          * Called with each queue in turn.
          *
          * @param endOffset the queue offset after the last message
+         * @param endBytes the size of the queue's counted messages
          */
-        void visit(int topicId, int queueId, long endOffset);
+        void visit(int topicId, int queueId, long endOffset, long endBytes);
     }
 
     /** Visits every queue that has or had messages, with one lookup each. */
     public void forEachEnd(EndVisitor visitor) {
         forEachLast(last -> {
             ByteBuffer key = ByteBuffer.wrap(last.key());
-            visitor.visit(key.getInt(0), key.getInt(TOPIC_BYTES), endOf(last));
+            visitor.visit(
+                    key.getInt(0),
+                    key.getInt(TOPIC_BYTES),
+                    endOf(last),
+                    Math.max(0, bytesBefore(last, Long.MAX_VALUE)));
         });
     }
 
@@ -113,15 +132,65 @@ public final class QueueIndex {
         return offsetOf(record.key()) + IndexRecord.decode(0, record.value()).size();
     }
 
+    /** Returns the size of a queue's counted messages before an offset in a record or at its end, or {@link #UNCOUNTED}. */
+    private static long bytesBefore(@Nullable StateEntry record, long offset) {
+        if (record == null) {
+            return UNCOUNTED;
+        }
+        long base = offsetOf(record.key());
+        long bytes = IndexRecord.decode(base, record.value(), offset - base).stream()
+                .mapToLong(QueueEntry::sizeBytes)
+                .sum();
+        long before = IndexRecord.bytesBefore(record.value());
+        return before == UNCOUNTED ? UNCOUNTED : before + bytes;
+    }
+
     /**
-     * Deletes the records of messages below a physical offset, where the log now begins. A few records per queue may
+     * Returns the size of a queue's messages from one offset up to another, which must not be beyond the end of the queue. The result is an
+     * estimate if more than 1,024 messages begin with an uncounted one.
+     */
+    public long bytesBetween(int topicId, int queueId, long from, long to) {
+        if (from >= to) {
+            return 0;
+        }
+        long before = bytesBefore(store.floor(Family.QUEUE_INDEX, key(topicId, queueId, from), QUEUE_BYTES), from);
+        if (before != UNCOUNTED) {
+            return Math.max(
+                    0,
+                    bytesBefore(store.floor(Family.QUEUE_INDEX, key(topicId, queueId, to - 1), QUEUE_BYTES), to)
+                            - before);
+        }
+        long stride = Math.max(SAMPLE_MESSAGES, (to - from + SAMPLES - 1) / SAMPLES);
+        double bytes = 0;
+        for (long at = from; at < to; at += stride) {
+            long messages = Math.min(stride, to - at);
+            bytes += messages
+                    * read(topicId, queueId, at, (int) Math.min(SAMPLE_MESSAGES, messages)).stream()
+                            .mapToInt(QueueEntry::sizeBytes)
+                            .average()
+                            .orElse(0);
+        }
+        return Math.round(bytes);
+    }
+
+    /** Tells which messages of a queue are kept although they have left the log. */
+    @FunctionalInterface
+    public interface Kept {
+        Kept NOTHING = (topicId, queueId) -> Long.MAX_VALUE;
+
+        /** Returns the offset of the first such message, or a greater one if there is none. */
+        long from(int topicId, int queueId);
+    }
+
+    /**
+     * Deletes the records of messages below a physical offset, where the log now begins, unless they are kept. A few records per queue may
      * remain, and the last one always does, because it marks the queue's end. Readers check physical offsets and are
      * not affected. This may run concurrently with the appending thread.
      *
      * @return the number of queue offsets whose records were deleted
      */
-    public long trim(long physicalOffset) {
-        Trimmer trimmer = new Trimmer(physicalOffset);
+    public long trim(long physicalOffset, Kept kept) {
+        Trimmer trimmer = new Trimmer(physicalOffset, kept);
         forEachLast(trimmer::trimQueue);
         trimmer.write();
         return trimmer.removed;
@@ -130,10 +199,12 @@ public final class QueueIndex {
     /** Collects the ranges to delete, and writes them in batches of bounded size. */
     private final class Trimmer {
         private final long physicalOffset;
+        private final Kept kept;
         private final List<KeyRange> ranges = new ArrayList<>();
         private long removed;
 
-        Trimmer(long physicalOffset) {
+        Trimmer(long physicalOffset, Kept kept) {
+            this.kept = kept;
             this.physicalOffset = physicalOffset;
         }
 
@@ -142,12 +213,14 @@ public final class QueueIndex {
             int topicId = key.getInt(0);
             int queueId = key.getInt(TOPIC_BYTES);
             long lastBase = offsetOf(last.key());
-            long firstBase = firstBase(topicId, queueId);
+            long firstBase = baseOf(topicId, queueId, 0);
             if (lastBase - firstBase < MIN_TRIMMED_MESSAGES) {
                 return;
             }
             // The messages of a record come from one entry, so either all or none of them are below the log's start.
-            long keptBase = Math.min(lastBase, firstFrom(topicId, queueId, firstBase, lastBase, physicalOffset));
+            long keptFrom = kept.from(topicId, queueId);
+            long end = keptFrom < lastBase ? baseOf(topicId, queueId, keptFrom) : lastBase;
+            long keptBase = firstFrom(topicId, queueId, firstBase, end, physicalOffset);
             if (keptBase - firstBase < MIN_TRIMMED_MESSAGES) {
                 return;
             }
@@ -170,9 +243,10 @@ public final class QueueIndex {
         }
     }
 
-    private long firstBase(int topicId, int queueId) {
+    /** Returns the first offset of the record that has an offset, or else of the first record. */
+    private long baseOf(int topicId, int queueId, long offset) {
         AtomicLong base = new AtomicLong();
-        store.scanFromFloor(Family.QUEUE_INDEX, key(topicId, queueId, 0), QUEUE_BYTES, (key, value) -> {
+        store.scanFromFloor(Family.QUEUE_INDEX, key(topicId, queueId, offset), QUEUE_BYTES, (key, value) -> {
             base.set(offsetOf(key));
             return false;
         });

@@ -33,7 +33,7 @@ public enum Family {
      * The last message of each key in a compacted topic. Large values are stored in blob files, apart from the keys.
      */
     ROWS,
-    /** The retentions of topics, and the index of their archived messages. */
+    /** The retentions of topics, the index of their archived messages, the starts of queues, and losses. */
     ARCHIVE,
     /** The index of lite topics, their subscriptions, and the progress of groups in them. */
     LITE;

@@ -1,6 +1,9 @@
 package io.ringmq.store.state;
 
 import io.ringmq.store.BytesRead;
+import io.ringmq.store.disk.NioDisk;
+import io.ringmq.store.state.StateStore.Direction;
+import io.ringmq.store.state.StateStore.Visitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,6 +44,8 @@ public final class RocksStateStore implements StateStore {
     private final FlushGuard guard;
     private final DamageMarker damage;
     private final StateCompactor compactions;
+    private final Path directory;
+    private final StateFiles files;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
     /**
@@ -57,6 +62,8 @@ public final class RocksStateStore implements StateStore {
         this.guard = guard;
         this.damage = damage;
         this.compactions = new StateCompactor(rocks, directory);
+        this.directory = directory;
+        this.files = new StateFiles(new NioDisk(directory));
     }
 
     /**
@@ -261,14 +268,24 @@ public final class RocksStateStore implements StateStore {
     }
 
     @Override
-    public void checkpoint(Path directory) {
+    public void checkpoint(Path copy) {
         flush();
         call("checkpoint", () -> {
             try (Checkpoint checkpoint = Checkpoint.create(rocks.db())) {
-                checkpoint.createCheckpoint(directory.toString());
+                checkpoint.createCheckpoint(copy.toString());
             }
             return null;
         });
+        try {
+            files.link(directory, copy);
+        } catch (IOException e) {
+            throw new StateStoreException("cannot link the packs of the state into " + copy, e);
+        }
+    }
+
+    @Override
+    public StateFiles files() {
+        return files;
     }
 
     @Override

@@ -15,8 +15,8 @@ public interface StateBatch extends AutoCloseable {
     void deleteRange(Family family, KeyRange range);
 
     /**
-     * Applies the changes now without changing the store's applied index. Use this only to delete data that readers
-     * cannot distinguish from absent data. It may be called concurrently with the store's writing thread.
+     * Applies the changes now without changing the store's applied index. Use this only for what a replica decides on its own,
+     * such as deleting data that readers cannot distinguish from absent data. It may be called concurrently with the store's writing thread.
      */
     void prune();
 

@@ -2,7 +2,6 @@ package io.ringmq.store.state;
 
 import io.ringmq.store.BytesRead;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered key-value store without a log of its own. Written batches are readable immediately and durable after a
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread writes and flushes. Any thread may read, and within one call sees either all or none of a batch. Every
  * method throws {@link StateStoreException} if the disk fails or the store is closed.
  */
-public interface StateStore extends AutoCloseable {
+public interface StateStore extends StateReader, AutoCloseable {
 
     /** Receives entries of a scan. */
     @FunctionalInterface
@@ -39,24 +38,8 @@ public interface StateStore extends AutoCloseable {
         DESCENDING
     }
 
-    /** Returns the value of a key, or null. */
-    byte @Nullable [] get(Family family, byte[] key);
-
-    /**
-     * Returns the entry with the largest key {@code <= key} that shares its first {@code prefixBytes} with {@code key},
-     * or null.
-     */
-    @Nullable
-    StateEntry floor(Family family, byte[] key, int prefixBytes);
-
-    /** Visits the entries of a range until the visitor returns false. */
-    void scan(Family family, KeyRange range, Direction direction, Visitor visitor);
-
-    /**
-     * Visits the entry that {@link #floor} would return, if any, and then all larger keys that share the first {@code
-     * prefixBytes} of {@code key}, in ascending order, until the visitor returns false.
-     */
-    void scanFromFloor(Family family, byte[] key, int prefixBytes, Visitor visitor);
+    /** Returns the files that belong to this state. */
+    StateFiles files();
 
     /** Returns an empty batch, which the caller must close. */
     StateBatch newBatch();

@@ -219,4 +219,29 @@ class KeyIndexTest {
         ByteBuffer key = ByteBuffer.wrap("order-17".getBytes(StandardCharsets.UTF_8));
         assertEquals("ee2c07a8c11efc8c", Long.toHexString(KeyHash.of(KeyHash.seed("orders"), key, 0, 8)));
     }
+
+    @Test
+    void trimmingARangeLeavesTheKeptKeysAndAllOthers() {
+        nextOffset = GIB - 30_000;
+        long from = nextOffset + 10_000;
+        long to = GIB + 20_000;
+        for (int i = 0; i < 1_000; i++) {
+            entry(i % KEYS);
+        }
+        index.trim(from, to, offset -> offset % 700 == from % 700);
+        for (int key = 0; key < KEYS; key++) {
+            int wanted = key;
+            List<Long> expected = model.stream()
+                    .filter(put -> put.key == wanted)
+                    .map(put -> put.at.physicalOffset())
+                    .filter(offset -> offset < from || offset >= to || offset % 700 == from % 700)
+                    .toList();
+            assertEquals(
+                    expected,
+                    find(key, 0, Long.MAX_VALUE, Long.MAX_VALUE, 1_000).stream()
+                            .map(KeyPosition::physicalOffset)
+                            .sorted()
+                            .toList());
+        }
+    }
 }

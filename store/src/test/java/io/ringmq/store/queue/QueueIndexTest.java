@@ -22,7 +22,7 @@ class QueueIndexTest {
 
     private void append(int topicId, int queueId, long baseOffset, IndexedMessage... messages) {
         try (StateBatch batch = store.newBatch()) {
-            index.append(batch, topicId, queueId, baseOffset, List.of(messages));
+            index.append(batch, topicId, queueId, baseOffset, QueueIndex.UNCOUNTED, List.of(messages));
             store.write(batch, 1);
         }
     }
@@ -54,8 +54,7 @@ class QueueIndexTest {
 
     @Test
     void theBytesOfARecordNeverChange() {
-        byte[] record = IndexRecord.encode(
-                List.of(new IndexedMessage(300, 200, -1, 1000), new IndexedMessage(512, 5, 64, 999)));
+        byte[] record = encode(List.of(new IndexedMessage(300, 200, -1, 1000), new IndexedMessage(512, 5, 64, 999)));
         // version, count | 300, 200, zigzag -1, zigzag 1000 | 12 bytes after 500, 5, zigzag 64, zigzag -1
         assertEquals(
                 "0102" + "ac02" + "c801" + "01" + "d00f" + "0c" + "05" + "8001" + "01",
@@ -65,11 +64,13 @@ class QueueIndexTest {
     @Test
     void reportsTheEndOfEveryQueue() {
         List<String> ends = new ArrayList<>();
-        index.forEachEnd((topicId, queueId, endOffset) -> ends.add(topicId + "/" + queueId + " " + endOffset));
+        index.forEachEnd(
+                (topicId, queueId, endOffset, endBytes) -> ends.add(topicId + "/" + queueId + " " + endOffset));
         assertEquals(List.of(), ends);
         threeRecords();
         append(0, 0, 40, message(8000, 99), message(8100, 99));
-        index.forEachEnd((topicId, queueId, endOffset) -> ends.add(topicId + "/" + queueId + " " + endOffset));
+        index.forEachEnd(
+                (topicId, queueId, endOffset, endBytes) -> ends.add(topicId + "/" + queueId + " " + endOffset));
         assertEquals(List.of("8/3 1", "7/4 1", "7/3 6", "7/2 1", "0/0 42"), ends);
     }
 
@@ -143,21 +144,22 @@ class QueueIndexTest {
             append(TOPIC, QUEUE + 1, entry, message(1000 * entry + 400, entry));
         }
         append(TOPIC + 1, QUEUE, 0, message(1, 1));
-        assertEquals(0, index.trim(0));
-        assertEquals(0, index.trim(3000), "too few to be worth it");
-        assertEquals(20 + 10, index.trim(10_000));
+        assertEquals(0, index.trim(0, QueueIndex.Kept.NOTHING));
+        assertEquals(0, index.trim(3000, QueueIndex.Kept.NOTHING), "too few to be worth it");
+        assertEquals(20 + 10, index.trim(10_000, QueueIndex.Kept.NOTHING));
         assertEquals(List.of(), offsets(19, 5));
         assertEquals(List.of(20L, 21L, 22L), offsets(20, 3));
         assertEquals(20, index.firstFrom(TOPIC, QUEUE, 0, 40, 10_000));
         assertEquals(20, index.searchByTimestamp(TOPIC, QUEUE, 0, 40, 3, Boundary.LOWER));
         assertEquals(30, index.searchByTimestamp(TOPIC, QUEUE, 20, 40, 15, Boundary.LOWER));
-        assertEquals(0, index.trim(10_000), "nothing is left to do");
+        assertEquals(0, index.trim(10_000, QueueIndex.Kept.NOTHING), "nothing is left to do");
 
-        assertEquals(18 + 9, index.trim(Long.MAX_VALUE));
+        assertEquals(18 + 9, index.trim(Long.MAX_VALUE, QueueIndex.Kept.NOTHING));
         assertEquals(List.of(38L, 39L), offsets(38, 5));
         assertEquals(40, index.firstFrom(TOPIC, QUEUE, 0, 40, Long.MAX_VALUE));
         List<String> ends = new ArrayList<>();
-        index.forEachEnd((topicId, queueId, endOffset) -> ends.add(topicId + "/" + queueId + " " + endOffset));
+        index.forEachEnd(
+                (topicId, queueId, endOffset, endBytes) -> ends.add(topicId + "/" + queueId + " " + endOffset));
         assertEquals(List.of("8/3 1", "7/4 20", "7/3 40"), ends, "queues end where they did");
     }
 
@@ -175,7 +177,7 @@ class QueueIndexTest {
 
     @Test
     void damagedRecordsAreFound() {
-        byte[] good = IndexRecord.encode(List.of(message(1000, 10), message(2000, 20)));
+        byte[] good = encode(List.of(message(1000, 10), message(2000, 20)));
         for (int size = 0; size < good.length; size++) {
             byte[] cut = Arrays.copyOf(good, size);
             assertThrows(StateStoreException.class, () -> IndexRecord.decode(0, cut), "cut at " + size);
@@ -186,7 +188,45 @@ class QueueIndexTest {
 
     @Test
     void messagesMustNotOverlap() {
-        assertThrows(
-                IllegalStateException.class, () -> IndexRecord.encode(List.of(message(1000, 1), message(1099, 1))));
+        assertThrows(IllegalStateException.class, () -> encode(List.of(message(1000, 1), message(1099, 1))));
+    }
+
+    private static byte[] encode(List<IndexedMessage> messages) {
+        return IndexRecord.encode(messages, IndexRecord.UNCOUNTED);
+    }
+
+    @Test
+    void bytesAreExactWhereTheyAreCountedAndSampledBeforeThat() {
+        for (int i = 0; i < 2_000; i++) {
+            append(TOPIC, QUEUE, i, message(1_000L * i, i));
+        }
+        try (StateBatch batch = store.newBatch()) {
+            index.append(
+                    batch,
+                    TOPIC,
+                    QUEUE,
+                    2_000,
+                    0,
+                    List.of(new IndexedMessage(3_000_000, 7, 0, 0), new IndexedMessage(3_001_000, 11, 0, 0)));
+            index.append(batch, TOPIC, QUEUE, 2_002, 18, List.of(new IndexedMessage(3_002_000, 900, 0, 0)));
+            store.write(batch, 1);
+        }
+        assertEquals(918, index.bytesBetween(TOPIC, QUEUE, 2_000, 2_003));
+        assertEquals(11, index.bytesBetween(TOPIC, QUEUE, 2_001, 2_002));
+        assertEquals(1_018, index.bytesBetween(TOPIC, QUEUE, 1_990, 2_002));
+        assertEquals(200_000, index.bytesBetween(TOPIC, QUEUE, 0, 2_000));
+        List<Long> ends = new ArrayList<>();
+        index.forEachEnd((topicId, queueId, endOffset, endBytes) -> ends.add(endBytes));
+        assertEquals(List.of(918L), ends);
+    }
+
+    @Test
+    void trimmingSparesTheWholeRecordOfTheFirstKeptMessage() {
+        for (int i = 0; i < 40; i += 2) {
+            append(TOPIC, QUEUE, i, message(1_000L * i, i), message(1_000L * i + 500, i));
+        }
+        assertEquals(20, index.trim(Long.MAX_VALUE, (topicId, queueId) -> 21));
+        assertEquals(List.of(), offsets(19, 2));
+        assertEquals(List.of(21L, 22L), offsets(21, 2));
     }
 }

@@ -1,6 +1,9 @@
 package io.ringmq.store.state;
 
 import io.ringmq.store.BytesRead;
+import io.ringmq.store.disk.MemoryDisk;
+import io.ringmq.store.state.StateStore.Direction;
+import io.ringmq.store.state.StateStore.Visitor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +21,7 @@ public final class MemoryStateStore implements StateStore {
     private Contents current;
     private Contents flushed;
     private final Runnable beforeFlush;
+    private final StateFiles files;
     private boolean closed;
 
     /** Creates an empty store. */
@@ -27,10 +31,11 @@ public final class MemoryStateStore implements StateStore {
 
     /** Creates an empty store with an action that runs before each flush. */
     public MemoryStateStore(Runnable beforeFlush) {
-        this(new Contents(), beforeFlush);
+        this(new Contents(), new StateFiles(new MemoryDisk()), beforeFlush);
     }
 
-    private MemoryStateStore(Contents flushed, Runnable beforeFlush) {
+    private MemoryStateStore(Contents flushed, StateFiles files, Runnable beforeFlush) {
+        this.files = files;
         this.flushed = flushed;
         this.current = flushed.copy();
         this.beforeFlush = beforeFlush;
@@ -77,7 +82,12 @@ public final class MemoryStateStore implements StateStore {
     /** Closes this store, and returns the store as the next startup would find it, without the unflushed data. */
     public synchronized MemoryStateStore crash() {
         closed = true;
-        return new MemoryStateStore(flushed.copy(), beforeFlush);
+        return new MemoryStateStore(flushed.copy(), files, beforeFlush);
+    }
+
+    @Override
+    public StateFiles files() {
+        return files;
     }
 
     @Override

@@ -22,13 +22,12 @@ import io.ringmq.store.commitlog.CommitLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs retention by topic on a replica: the reads and the audit of the archive, and on the leader expiry, rounds and sweeps. It serves
+ * Runs the archive on a replica: its reads and its audit, and on the leader its rounds and sweeps. It serves
  * no request, and does nothing in a ring in which no topic ever had a retention.
  */
 public final class ArchiveFeature implements Feature {
@@ -55,7 +54,7 @@ public final class ArchiveFeature implements Feature {
     private final BlockCache cache;
     private final ColdReads reads;
     private final Archiver archiver;
-    private final List<DeadlineScheduler> schedulers;
+    private final DeadlineScheduler scheduler;
     private final LongSupplier memoryBytes;
     private final List<Timer.Timeout> tasks = new ArrayList<>();
     private long ignoredVersion;
@@ -83,12 +82,8 @@ public final class ArchiveFeature implements Feature {
         reads = new ColdReads(state.index(), packs, damage, cache, threads.readers(), runtime.uptimeMs());
         view.queues().setBlockSource(reads);
         archiver = makeArchiver();
-        schedulers = List.of(
-                scheduler(
-                        "expired messages",
-                        new Expiry(view, policy, ring.proposals().clock()),
-                        runtime.executor()),
-                scheduler("the archive", archiver, threads.writer()));
+        scheduler = new DeadlineScheduler(
+                "the archive", ring.proposals(), archiver, ring.proposals().clock(), runtime.timer(), threads.writer());
         state.onChange(this::leaderStarted);
         if (target != null) {
             tasks.add(runtime.timer()
@@ -128,16 +123,6 @@ public final class ArchiveFeature implements Feature {
                         term -> new ArchiveSweep(term, state, packs, audit, damage, policy, keepMs)));
     }
 
-    private DeadlineScheduler scheduler(String name, DeadlineScheduler.Source source, Executor executor) {
-        return new DeadlineScheduler(
-                name,
-                ring.proposals(),
-                source,
-                ring.proposals().clock(),
-                ring.runtime().timer(),
-                executor);
-    }
-
     private long packBytes() {
         return packBytesOf(memoryBytes.getAsLong());
     }
@@ -170,7 +155,7 @@ public final class ArchiveFeature implements Feature {
     @Override
     public void leaderStarted() {
         if (state.revision() > 0 && ring.proposals().isLeader()) {
-            schedulers.forEach(DeadlineScheduler::leaderStarted);
+            scheduler.leaderStarted();
         }
     }
 

@@ -9,8 +9,6 @@ import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.remoting.message.TopicRetention;
-import io.ringmq.store.commitlog.CommitLog;
-import io.ringmq.store.commitlog.FramePosition;
 import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.io.IOException;
@@ -85,18 +83,11 @@ final class ArchiveRounds implements Duty {
         this.packBytes = packBytes;
     }
 
-    /** Returns the end of the full segments whose messages are all in their queues. */
-    static long endOfFullSegments(CommitLog log, ArchiveState state) {
-        FramePosition applied = log.position(state.publishedIndex());
-        long end = applied == null ? log.startOffset() : applied.endOffset();
-        return end - end % log.segmentBytes();
-    }
-
     private Goal currentGoal() {
         return new Goal(
                 view.archive().revision(),
                 policy.logRetentionMs(),
-                endOfFullSegments(ring.group().log(), view.archive()));
+                view.archive().endOfFullSegments(ring.group().log()));
     }
 
     @Override

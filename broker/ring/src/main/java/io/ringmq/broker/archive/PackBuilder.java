@@ -1,8 +1,8 @@
 package io.ringmq.broker.archive;
 
-import com.github.luben.zstd.Zstd;
 import io.ringmq.backup.store.Content;
 import io.ringmq.broker.state.Block;
+import io.ringmq.broker.state.BlockFrames;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.StoredMessageFields;
 import io.ringmq.remoting.message.MessageLayout;
@@ -11,18 +11,14 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a pack in memory. Each block is one Zstandard frame of messages in wire layout, which name their topic, queue
- * and offset, so {@code zstd -d} recovers the messages of a pack without the ring. Not thread-safe.
+ * Builds a pack of {@link BlockFrames} in memory. Not thread-safe.
  */
 final class PackBuilder implements Content {
     /** The size of a block's messages, except that a block has at least one. */
@@ -32,7 +28,6 @@ final class PackBuilder implements Content {
     private static final int MAX_BLOCKS = 4_096;
 
     private static final int COMPRESSION_LEVEL = 3;
-    private static final int SKIPPABLE_FRAME_MAGIC = 0x184D2A50;
 
     private final Pack.Point start;
     private final long maxBytes;
@@ -58,16 +53,7 @@ final class PackBuilder implements Content {
      */
     Block add(int queueId, List<QueueEntry> entries, ByteBuffer messages) {
         int plainBytes = messages.remaining();
-        byte[] buffer = new byte[Math.toIntExact(Zstd.compressBound(plainBytes))];
-        long compressedBytes = Zstd.compressByteArray(
-                buffer,
-                0,
-                buffer.length,
-                messages.array(),
-                messages.arrayOffset() + messages.position(),
-                plainBytes,
-                COMPRESSION_LEVEL);
-        byte[] frame = Arrays.copyOf(buffer, Math.toIntExact(compressedBytes));
+        byte[] frame = BlockFrames.compress(messages, COMPRESSION_LEVEL);
         QueueEntry first = entries.get(0);
         QueueEntry last = entries.get(entries.size() - 1);
         blocks.add(new Block(
@@ -77,7 +63,7 @@ final class PackBuilder implements Content {
                 start.position() + sizeBytes,
                 frame.length,
                 plainBytes,
-                checksum(frame, 0, frame.length),
+                BlockFrames.checksum(frame, 0, frame.length),
                 new Block.Span(first.storeTimestampMs(), last.storeTimestampMs()),
                 new Block.Span(first.physicalOffset(), last.physicalOffset())));
         frames.add(frame);
@@ -89,11 +75,7 @@ final class PackBuilder implements Content {
     void fillTo(long position) {
         int bytes = Math.toIntExact(position - start.position() - sizeBytes);
         if (bytes > 0) {
-            frames.add(ByteBuffer.allocate(bytes)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putInt(SKIPPABLE_FRAME_MAGIC)
-                    .putInt(bytes - 2 * Integer.BYTES)
-                    .array());
+            frames.add(BlockFrames.skippable(bytes));
             sizeBytes += bytes;
         }
     }
@@ -101,12 +83,10 @@ final class PackBuilder implements Content {
     /** Returns the messages of the block at an index, or null if the bytes are not those that were stored. */
     static @Nullable ByteBuffer unpack(Block block, byte[] frames, int index) {
         int size = block.sizeBytes();
-        if (frames.length - index < size || checksum(frames, index, size) != block.checksum()) {
+        if (frames.length - index < size || BlockFrames.checksum(frames, index, size) != block.checksum()) {
             return null;
         }
-        byte[] messages = new byte[block.plainBytes()];
-        Zstd.decompressByteArray(messages, 0, messages.length, frames, index, size);
-        return ByteBuffer.wrap(messages);
+        return BlockFrames.decompress(frames, index, size, block.plainBytes());
     }
 
     /** Returns messages of an unpacked block. They are copies, so that a response does not keep the block in memory. */
@@ -129,12 +109,6 @@ final class PackBuilder implements Content {
             position += size;
         }
         return entries;
-    }
-
-    private static int checksum(byte[] bytes, int index, int size) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, index, size);
-        return (int) checksum.getValue();
     }
 
     List<Block> blocks() {

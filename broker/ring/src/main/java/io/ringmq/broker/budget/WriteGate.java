@@ -27,4 +27,14 @@ public interface WriteGate {
     default @Nullable DiskUsage disk() {
         return null;
     }
+
+    /** Returns the free space below which writes are refused. */
+    default long minFreeBytes() {
+        return 0;
+    }
+
+    /** Returns the size of the logs and packs of all rings on the disk, or 0 if that is unknown. */
+    default long storedBytes() {
+        return 0;
+    }
 }

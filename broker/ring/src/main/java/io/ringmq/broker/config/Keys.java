@@ -172,21 +172,19 @@ final class Keys {
             75,
             10,
             100,
-            "Disk usage in percent above which segments older than fileReservedTime are deleted at" + " once.");
+            "Disk usage in percent above which messages that all their groups have finished are deleted, whatever their age.");
     static final SettingKey<Integer> DISK_CLEAN_FORCIBLY_RATIO = SettingKey.percent(
             "diskSpaceCleanForciblyRatio",
             85,
             10,
             100,
-            "Disk usage in percent above which the node's oldest segments are deleted regardless of their age. 100"
-                    + " disables this.");
+            "Disk usage in percent above which a leader hands over to a node with room. If a majority is above it, what only expired groups need is deleted. 100 disables this.");
     static final SettingKey<Integer> DISK_WARNING_RATIO = SettingKey.percent(
             "diskSpaceWarningLevelRatio",
             90,
             10,
             100,
-            "Disk usage in percent above which messages are rejected, as with minFreeDiskBytes. 100 disables this"
-                    + " check.");
+            "Disk usage in percent above which sends to the topics that hold the most are rejected. 100 disables this.");
     static final SettingKey<Long> SNAPSHOT_EVERY_BYTES = SettingKey.bytes(
             "snapshotEveryBytes",
             "2GiB",

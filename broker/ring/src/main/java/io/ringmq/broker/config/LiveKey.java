@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LiveKey<T> {
     public static final LiveKey<Integer> FILE_RESERVED_TIME = of(LiveKeys.FILE_RESERVED_TIME);
+    public static final LiveKey<String> DEFAULT_TOPIC_RETENTION = of(LiveKeys.DEFAULT_TOPIC_RETENTION);
     public static final LiveKey<Set<Integer>> DELETE_WHEN = of(LiveKeys.DELETE_WHEN);
     public static final LiveKey<Long> MAX_LOG_BYTES = of(LiveKeys.MAX_LOG_BYTES);
     public static final LiveKey<Integer> MAX_MESSAGE_BYTES =
@@ -32,6 +33,7 @@ public final class LiveKey<T> {
 
     private static final List<LiveKey<?>> ALL = List.of(
             FILE_RESERVED_TIME,
+            DEFAULT_TOPIC_RETENTION,
             DELETE_WHEN,
             MAX_LOG_BYTES,
             MAX_MESSAGE_BYTES,

@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings that determine when log segments are deleted.
+ * The settings that determine when messages that nobody needs are deleted.
  *
- * @param reservedHours the age from which a segment may be deleted
- * @param deleteHours the hours of the day, 0 to 23, in which old segments are deleted
- * @param maxLogBytes the size of one ring's log above which its oldest segments are deleted regardless of age
+ * @param reservedHours the age from which they are deleted
+ * @param deleteHours the hours of the day, 0 to 23, in which old messages are deleted
+ * @param maxLogBytes the size of one ring's log above which its oldest messages count as old
  * @param ratios the thresholds of disk usage
  */
 public record RetentionSettings(int reservedHours, Set<Integer> deleteHours, long maxLogBytes, DiskRatios ratios) {
 
     /**
-     * Thresholds of disk usage, in percent.
+     * Thresholds of disk usage, in percent of the disk less {@code minFreeDiskBytes}.
      *
-     * @param maxUsedPercent above this, old segments are deleted immediately, at any hour
-     * @param cleanForciblyPercent above this, segments are deleted regardless of age
-     * @param warningPercent above this, messages are refused
+     * @param maxUsedPercent above this, finished messages are deleted regardless of age
+     * @param cleanForciblyPercent above this, a leader hands over, and expired groups lose their backlogs
+     * @param warningPercent above this, the topics that hold the most are refused
      */
     public record DiskRatios(int maxUsedPercent, int cleanForciblyPercent, int warningPercent) {
 
@@ -29,9 +29,9 @@ public record RetentionSettings(int reservedHours, Set<Integer> deleteHours, lon
         Optional<String> problem() {
             return cleanForciblyPercent >= maxUsedPercent
                     ? Optional.empty()
-                    : Optional.of(
-                            "diskSpaceCleanForciblyRatio " + cleanForciblyPercent + " is below diskMaxUsedSpaceRatio "
-                                    + maxUsedPercent + "; recent segments would be deleted before old ones");
+                    : Optional.of("diskSpaceCleanForciblyRatio " + cleanForciblyPercent
+                            + " is below diskMaxUsedSpaceRatio " + maxUsedPercent
+                            + "; the backlogs of expired groups would be deleted before finished messages");
         }
     }
 

@@ -16,11 +16,13 @@ import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.RecordType;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StatePart;
 import io.ringmq.broker.state.StoredMessageFields;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.body.LossBody;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
@@ -195,6 +197,7 @@ public final class LiteState implements StatePart {
         if (group == null) {
             return unbound(reset.group());
         }
+        shared.retention().changed(batch, group.parent().name());
         return rows.change(batch, group.parent(), reset.name(), topic -> {
             Cursor progress = topic.cursor(group);
             if (progress == null && topic.cursors.size() >= LiteSubscriptions.MAX_GROUPS) {
@@ -216,6 +219,9 @@ public final class LiteState implements StatePart {
         for (String name : sweep.names()) {
             rows.change(batch, parent, name, topic -> {
                 boolean hasExpired = topic.lastSendMs < sweep.expiredBeforeMs();
+                if (hasExpired && shared.retention().isActive()) {
+                    recordLosses(batch, parent, topic, rows.firstFrom(parent, topic, sweep.firstPosition()));
+                }
                 rows.trim(
                         batch,
                         parent,
@@ -227,6 +233,22 @@ public final class LiteState implements StatePart {
         parent.swept(sweep.sweptChange());
         rows.changed(parent);
         return new Applied(true);
+    }
+
+    /** Records what the groups lose with an expired lite topic, from the first of its offsets that retention has left. */
+    private void recordLosses(StateBatch batch, LiteParent parent, LiteTopic topic, long first) {
+        for (Cursor cursor : topic.cursors) {
+            LiteGroup group = parent.groups.get(cursor.group);
+            long messages = topic.end - Math.max(first, cursor.offset);
+            if (group != null && messages > 0) {
+                shared.retention()
+                        .losses()
+                        .add(
+                                batch,
+                                parent.name(),
+                                new RetentionCommand.Lost(group.name(), LossBody.Reason.LITE_EXPIRATION, messages));
+            }
+        }
     }
 
     /**

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads lite topics from the store, as of the last run that was written. Thread-safe. */
 public final class LiteView {
+    private static final int MAX_COUNTED_TOPICS = 1_000;
+
     private final StateStore store;
     private final SharedState shared;
     private final Map<String, LiteParent> parents;
@@ -185,6 +187,43 @@ public final class LiteView {
         public long unconsumed() {
             long afterStart = Math.max(0, end() - group.startPosition);
             return lag() + Math.max(0, Math.min(afterStart, group.parent().messages - group.messages));
+        }
+
+        @Override
+        public long lagBetween(long fromPosition, long toPosition) {
+            List<String> names = new ArrayList<>();
+            KeyRange range = KeyRange.of(LiteRows.unfinishedKey(group, 0), LiteRows.unfinishedKey(group, toPosition));
+            store.scan(
+                    Family.LITE,
+                    range,
+                    StateStore.Direction.ASCENDING,
+                    (key, value) -> names.add(new String(value, StandardCharsets.US_ASCII))
+                            && names.size() <= MAX_COUNTED_TOPICS);
+            if (group.awaitsSweep() || names.size() > MAX_COUNTED_TOPICS) {
+                return Math.min(lag(), Math.max(0, toPosition - Math.max(fromPosition, firstUnfinished())));
+            }
+            long messages = 0;
+            for (String name : names) {
+                LiteTopic topic = topic(group.parent(), name);
+                Cursor cursor = topic.cursor(group);
+                messages += cursor == null
+                        ? 0
+                        : firstFrom(topic, cursor.offset, toPosition) - firstFrom(topic, cursor.offset, fromPosition);
+            }
+            return messages;
+        }
+
+        private long firstFrom(LiteTopic topic, long fromOffset, long position) {
+            long low = fromOffset;
+            for (long high = topic.end; low < high; ) {
+                long middle = (low + high) >>> 1;
+                if (position(group.parent(), topic.name(), middle) < position) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
         }
 
         @Override

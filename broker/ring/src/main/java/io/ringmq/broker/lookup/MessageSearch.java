@@ -68,7 +68,7 @@ final class MessageSearch {
     private void addRow(int max) {
         QueueEntry row = query.uniqueKey() ? null : view.rowOf(query.topic(), query.key());
         if (row != null
-                && row.physicalOffset() < beforeOffset
+                && found.stream().noneMatch(message -> MessageLayout.physicalOffset(message, 0) == row.physicalOffset())
                 && row.storeTimestampMs() >= query.beginTimestampMs()
                 && row.storeTimestampMs() <= query.endTimestampMs()) {
             take(Objects.requireNonNull(row.row()), max);

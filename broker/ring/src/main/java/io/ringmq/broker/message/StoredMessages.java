@@ -2,6 +2,7 @@ package io.ringmq.broker.message;
 
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.state.LocalPacks;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MessageLayout;
@@ -15,11 +16,13 @@ import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.RecordFormat;
 import io.ringmq.store.record.RecordReader;
 import io.ringmq.store.record.RecordVerifier;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads messages from the log and stamps them with the offsets that they were assigned when applied. Every message is
  * verified against its record's checksum; a damaged message is repaired from another replica and read again. An index
- * entry of a row carries its message, so the log is not read for it. Thread-safe. Calls block on disk I/O, and for up
+ * entry of a row carries its message, and a message before the start of the log is in a {@linkplain LocalPacks pack}. Thread-safe. Calls block on disk I/O, and for up
  * to three seconds on a repair, so they must not run on an event loop.
  */
 public final class StoredMessages {
@@ -109,18 +112,78 @@ public final class StoredMessages {
                 from++;
                 continue;
             }
-            int to = endOfRun(entries, from, body.remaining());
-            List<QueueEntry> run = entries.subList(from, to);
+            from = isMoved(entries.get(from).physicalOffset())
+                    ? readMoved(entries, from, body)
+                    : readLogged(entries, from, body, check);
+        }
+        return body.flip().position(RecordFormat.HEADER_BYTES);
+    }
+
+    /** Reads a run of messages from the log, and returns the index after it. That is the same index if they have just been moved. */
+    private int readLogged(List<QueueEntry> entries, int from, ByteBuffer body, RecordVerifier check) {
+        int to = endOfRun(entries, from, body.remaining());
+        List<QueueEntry> run = entries.subList(from, to);
+        try {
             try {
                 readRun(run, body, check);
             } catch (CorruptLogException e) {
                 var unused = afterRepair(e, () -> readRun(run, body, check));
-            } catch (UncheckedIOException e) {
-                throw refusalIfClosed(e);
             }
-            from = to;
+            return to;
+        } catch (OffsetRemovedException e) {
+            if (!isMoved(run.get(0).physicalOffset())) {
+                throw e;
+            }
+            return from;
+        } catch (UncheckedIOException e) {
+            throw refusalIfClosed(e);
         }
-        return body.flip().position(RecordFormat.HEADER_BYTES);
+    }
+
+    /** Returns whether a position has left the log, and lies in the range that the packs cover. */
+    private boolean isMoved(long physicalOffset) {
+        LocalPacks packs = view.packs();
+        long start = log.startOffset();
+        return physicalOffset < start && packs != null && physicalOffset >= packs.firstPosition(start);
+    }
+
+    /** Reads messages from the packs as long as they are there, and returns the index after them. */
+    private int readMoved(List<QueueEntry> entries, int from, ByteBuffer body) {
+        LocalPacks packs = Objects.requireNonNull(view.packs());
+        int next = from;
+        long position = entries.get(from).physicalOffset();
+        try (LocalPacks.Reader reader = packs.reader()) {
+            do {
+                position = entries.get(next).physicalOffset();
+                ByteBuffer message = reader.message(position);
+                if (message == null || message.remaining() != entries.get(next).sizeBytes()) {
+                    throw new IOException("no pack has the message");
+                }
+                body.put(message);
+                next++;
+            } while (next < entries.size()
+                    && !entries.get(next).isRow()
+                    && isMoved(entries.get(next).physicalOffset()));
+            return next;
+        } catch (IOException e) {
+            throw damagedPack(packs, position, e);
+        }
+    }
+
+    private DamagedMessageException damagedPack(LocalPacks packs, long position, IOException cause) {
+        packs.suspect(position);
+        log.damage().recordRefusedRead();
+        return new DamagedMessageException(position, cause);
+    }
+
+    private @Nullable ByteBuffer movedAt(long physicalOffset) {
+        LocalPacks packs = Objects.requireNonNull(view.packs());
+        try (LocalPacks.Reader reader = packs.reader()) {
+            ByteBuffer message = reader.message(physicalOffset);
+            return message == null ? null : ifLive(message, false, physicalOffset);
+        } catch (IOException e) {
+            throw damagedPack(packs, physicalOffset, e);
+        }
     }
 
     /**
@@ -185,6 +248,9 @@ public final class StoredMessages {
      */
     public @Nullable ByteBuffer at(long physicalOffset) {
         Frame frame = physicalOffset < 0 ? null : frameContaining(physicalOffset);
+        if (frame == null && isMoved(physicalOffset)) {
+            return movedAt(physicalOffset);
+        }
         if (frame == null || frame.type() != FrameType.DATA || frame.index() > view.appliedIndex()) {
             return null;
         }

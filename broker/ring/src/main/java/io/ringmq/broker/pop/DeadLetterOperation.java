@@ -46,7 +46,7 @@ final class DeadLetterOperation implements Operation<PopReceipt, Done> {
             return;
         }
         PopChecks.requirePossible(receipt);
-        proposals.requireDiskSpace();
+        proposals.requireReserve();
         // Use a read barrier, so that a deposed leader does not report a message as resolved that its successor has
         // delivered.
         proposals.read(outcome.after(inFlight -> workers.resume(call, () -> move(call, receipt, outcome))), () -> {

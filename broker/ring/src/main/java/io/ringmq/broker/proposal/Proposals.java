@@ -133,6 +133,13 @@ public final class Proposals implements Proposer {
         }
     }
 
+    /** Like {@link #requireDiskSpace}, for what a consumer must store before it can go on, which may use half of the reserved space. */
+    public void requireReserve() {
+        if (!gate.hasReserve()) {
+            requireDiskSpace();
+        }
+    }
+
     /** Proposes records for a call, in one entry with those of the calls that arrived together with it. */
     public void propose(Call call, List<? extends ProposedRecord> records, Outcome<List<ApplyResult>> outcome) {
         submit(records, outcome, call::afterPass);

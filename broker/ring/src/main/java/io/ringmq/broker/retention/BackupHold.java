@@ -4,7 +4,7 @@ package io.ringmq.broker.retention;
  * The part of a log that retention keeps for the backup or the archive.
  *
  * @param fromOffset the physical offset from which the log has not been uploaded
- * @param allowsGaps whether forced cleaning may delete it all the same
+ * @param allowsGaps whether a nearly full disk may delete it all the same
  */
 public record BackupHold(long fromOffset, boolean allowsGaps) {
     /** The hold of a ring without a backup. */

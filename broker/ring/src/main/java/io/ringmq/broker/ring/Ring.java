@@ -18,6 +18,7 @@ import io.ringmq.broker.registration.NotifyingCandidacy;
 import io.ringmq.broker.registration.RingRegistration;
 import io.ringmq.broker.reply.ReplyFeature;
 import io.ringmq.broker.retention.BackupHold;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.ApplyListener;
@@ -322,13 +323,17 @@ public final class Ring implements AutoCloseable {
         return features.backup();
     }
 
+    public RetentionFeature retention() {
+        return features.retention();
+    }
+
     public ArchiveFeature archive() {
         return features.archive();
     }
 
     /** Returns the part of the log that retention must keep until it is backed up and archived. */
     public BackupHold uploadHold() {
-        return backup().hold().and(archive().hold());
+        return features.uploadHold();
     }
 
     public Budgets budgets() {

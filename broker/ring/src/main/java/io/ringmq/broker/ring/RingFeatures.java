@@ -55,6 +55,8 @@ import io.ringmq.broker.quota.BacklogThrottle;
 import io.ringmq.broker.quota.QuotaFeature;
 import io.ringmq.broker.quota.Throttle;
 import io.ringmq.broker.reply.ReplyFeature;
+import io.ringmq.broker.retention.BackupHold;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -86,6 +88,7 @@ import io.ringmq.raft.RaftGroup;
 import io.ringmq.remoting.transport.Cost;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.MemoryPlan.Share;
+import io.ringmq.remoting.transport.RequestHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -121,6 +124,7 @@ final class RingFeatures {
     private final StepOperation steps;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final RetentionFeature retention;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToNotify;
 
@@ -177,7 +181,8 @@ final class RingFeatures {
         replicasToNotify = forwarder.isBehindOneAddress() ? null : otherReplicas();
         backup = new BackupFeature(group, view, proposals, runtime);
         archive = new ArchiveFeature(ring, settings.retention());
-        all = new ArrayList<>(List.of(makeClock(), backup, archive));
+        retention = makeRetention();
+        all = new ArrayList<>(List.of(makeClock(), backup, archive, retention));
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));
         ReplyFeature replies = makeReplies();
@@ -186,6 +191,28 @@ final class RingFeatures {
         addMessaging(replies, sends, zones);
         addTools(routes, verification, admin);
         parts.deletions().listen(this::forget);
+    }
+
+    private RetentionFeature makeRetention() {
+        return new RetentionFeature(
+                ring,
+                settings.retention(),
+                new RetentionFeature.Sources(
+                        membership.consumers(),
+                        archive.policy(),
+                        timers::deferredFrom,
+                        this::uploadHold,
+                        otherReplicas().fanOut(),
+                        (cost, handler) -> OffsetWire.afterCommits(commits, runtime.workers(), cost, handler)));
+    }
+
+    /** Returns the part of the log that retention must keep until it is backed up and archived. */
+    BackupHold uploadHold() {
+        return backup.hold().and(archive.hold());
+    }
+
+    private RequestHandler afterCommits(RequestHandler survey) {
+        return OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, survey);
     }
 
     private TrafficStats makeTraffic() {
@@ -315,7 +342,10 @@ final class RingFeatures {
                 new DeduplicationLimits(view, parts.sent(), parts.producers(), proposals.budgets()),
                 rows,
                 lite,
-                archive.indexBudget(),
+                (topic, bytes) -> {
+                    archive.indexBudget().requireSpace(topic.name());
+                    retention.requireSpace(topic, bytes);
+                },
                 transactions::half,
                 replies::trackingRequesters);
     }
@@ -408,13 +438,7 @@ final class RingFeatures {
                 settings.autoCreation(),
                 topics.creations(),
                 () -> ShownSettings.of(group, settings, view.changedSettings())));
-        all.add(new StatisticsFeature(
-                identity,
-                view,
-                largeResponses,
-                traffic,
-                handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler),
-                runtime.clock()));
+        all.add(new StatisticsFeature(identity, view, largeResponses, traffic, this::afterCommits, runtime.clock()));
         all.add(new QuotaFeature(proposals, parts.quotas(), ring.throttle()));
         all.add(new LookupFeature(ring, membership));
         all.add(new BacklogFeature(
@@ -424,7 +448,7 @@ final class RingFeatures {
                 membership.consumers(),
                 archive.policy(),
                 this::counts,
-                handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler)));
+                this::afterCommits));
         all.add(new InspectFeature(
                 ring,
                 parts.timers(),
@@ -483,6 +507,10 @@ final class RingFeatures {
 
     ArchiveFeature archive() {
         return archive;
+    }
+
+    RetentionFeature retention() {
+        return retention;
     }
 
     BackupFeature backup() {

@@ -106,6 +106,7 @@ public record RingParts(
                 rows,
                 steps,
                 shared.archive(),
+                shared.retention(),
                 deletions);
         return new RingParts(
                 new RingState(store, shared, features, listener),

@@ -7,6 +7,7 @@ import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.pull.PullLimits;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.raft.RaftGroup;
+import io.ringmq.server.settings.LiveKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -41,6 +42,9 @@ final class ShownSettings {
         Map<LiveKey<?>, Object> values = new HashMap<>();
         RetentionSettings retention = localSettings.retention().changedBy(changes);
         values.put(LiveKey.FILE_RESERVED_TIME, retention.reservedHours());
+        values.put(
+                LiveKey.DEFAULT_TOPIC_RETENTION,
+                LiveKey.DEFAULT_TOPIC_RETENTION.effectiveValue(changes, LiveKeys.NO_RETENTION));
         values.put(LiveKey.DELETE_WHEN, hours(retention));
         values.put(
                 LiveKey.MAX_LOG_BYTES,

@@ -67,7 +67,7 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
     }
 
     private void sendBack(Call call, SendBackRequest request, Outcome<Done> outcome) {
-        proposals.requireDiskSpace();
+        proposals.requireReserve();
         GroupConfig group = group(topics, request.consumerGroup());
         if (group.retryQueues() <= 0) {
             // The retry is dropped, which a deposed leader must not decide.

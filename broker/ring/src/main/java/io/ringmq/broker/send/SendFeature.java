@@ -1,6 +1,5 @@
 package io.ringmq.broker.send;
 
-import io.ringmq.broker.archive.IndexBudget;
 import io.ringmq.broker.call.Admission;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Done;
@@ -68,7 +67,7 @@ public final class SendFeature implements Feature {
             DeduplicationLimits memory,
             RowBudget rows,
             LiteBudget lite,
-            IndexBudget archive,
+            TopicSpace space,
             BiFunction<Call, WireMessage, ProposedRecord> half,
             UnaryOperator<RequestHandler> interceptor) {
         RingIdentity identity = ring.identity();
@@ -99,7 +98,7 @@ public final class SendFeature implements Feature {
                 runtime.timer());
         sends = new SendOperation(
                 ring,
-                new SendRouting(topics, locks, archive, runtime.random()),
+                new SendRouting(topics, locks, space, runtime.random()),
                 incoming,
                 new SendRecords(later, half, deduplication, memory, keys, rows, lite),
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),

@@ -1,6 +1,5 @@
 package io.ringmq.broker.send;
 
-import io.ringmq.broker.archive.IndexBudget;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
@@ -24,7 +23,7 @@ final class SendRouting {
 
     private final TopicResolver topics;
     private final LockView locks;
-    private final IndexBudget archive;
+    private final TopicSpace space;
     private final RandomGenerator random;
 
     /**
@@ -32,8 +31,8 @@ final class SendRouting {
      *
      * @param random chooses a queue if the client leaves that to the broker; must be thread-safe
      */
-    SendRouting(TopicResolver topics, LockView locks, IndexBudget archive, RandomGenerator random) {
-        this.archive = archive;
+    SendRouting(TopicResolver topics, LockView locks, TopicSpace space, RandomGenerator random) {
+        this.space = space;
         this.topics = topics;
         this.locks = locks;
         this.random = random;
@@ -59,7 +58,7 @@ final class SendRouting {
                     Reason.FORBIDDEN, "the topic[" + send.topic() + "] sending message is forbidden");
         }
         requireQueue(send, topic.config());
-        archive.requireSpace(send.topic());
+        space.require(topic.config(), send.sizeBytes());
         if (isExhaustedRetry(send)) {
             String group = groupName(send.topic());
             return new Destination(topics.internal(call.caller(), TopicNames.deadLetter(group), 1), 0, true);

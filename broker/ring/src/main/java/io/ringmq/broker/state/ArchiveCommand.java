@@ -2,8 +2,6 @@ package io.ringmq.broker.state;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * The records with which the leader expires and archives messages. Each is skipped if its condition does not hold, and
@@ -107,24 +105,18 @@ public sealed interface ArchiveCommand extends StateCommand {
                         in.getText(),
                         in.getLong(),
                         Pack.Point.read(in),
-                        list(in, () -> new QueueStart(in.getVarInt(), in.getVarLong())));
+                        in.getList(() -> new QueueStart(in.getVarInt(), in.getVarLong())));
             case RecordType.ADD_PACK ->
                 new AddPack(
                         in.getLong(),
                         in.getText(),
                         Pack.read(in),
-                        list(in, () -> Block.read(in.getVarInt(), in.getVarLong(), in)));
+                        in.getList(() -> Block.read(in.getVarInt(), in.getVarLong(), in)));
             case RecordType.HOLD_LOG -> new HoldLog(in.getLong(), in.getLong(), in.getLong(), in.getLong());
             case RecordType.RELEASE_PACKS ->
                 new ReleasePacks(
-                        in.getLong(), list(in, () -> new ExpiredPacks(in.getLong(), in.getInt(), in.getLong())));
+                        in.getLong(), in.getList(() -> new ExpiredPacks(in.getLong(), in.getInt(), in.getLong())));
             default -> throw new IllegalArgumentException("it does not belong to the archive");
         });
-    }
-
-    private static <T> List<T> list(PayloadReader in, Supplier<T> element) {
-        return IntStream.range(0, in.getCount(2))
-                .mapToObj(index -> element.get())
-                .toList();
     }
 }

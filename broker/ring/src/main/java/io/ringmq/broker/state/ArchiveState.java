@@ -7,6 +7,8 @@ import io.ringmq.broker.state.ArchiveCommand.HoldLog;
 import io.ringmq.broker.state.ArchiveCommand.QueueStart;
 import io.ringmq.broker.state.ArchiveCommand.ReleasePacks;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.store.commitlog.ChainPoint;
+import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.FrozenState;
 import io.ringmq.store.state.KeyRange;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +47,7 @@ public final class ArchiveState implements StatePart {
     private volatile long holdLogRetentionMs;
     private volatile long publishedIndex;
     private volatile long blocks;
-    private volatile Runnable listener = () -> {};
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private long publishedRevision;
     private long lastIndex;
 
@@ -113,10 +116,15 @@ public final class ArchiveState implements StatePart {
         return topic;
     }
 
-    /** Returns whether any topic ever had a retention in a frozen state. */
+    /** Returns whether a frozen state uses the family ARCHIVE. */
     public static boolean isUsedIn(FrozenState state) {
-        return FeatureLevel.storedIn(state) >= FeatureLevel.LEVEL_4
-                && state.get(Family.ARCHIVE, ArchiveIndex.key(ArchiveIndex.HOLD).toBytes()) != null;
+        int level = FeatureLevel.storedIn(state);
+        return level >= FeatureLevel.LEVEL_6
+                || (level >= FeatureLevel.LEVEL_4
+                        && state.get(
+                                        Family.ARCHIVE,
+                                        ArchiveIndex.key(ArchiveIndex.HOLD).toBytes())
+                                != null);
     }
 
     /** Returns the number of times that a retention was set or changed. Read it before the topics. */
@@ -150,14 +158,22 @@ public final class ArchiveState implements StatePart {
                 .sum();
     }
 
+    /** Returns the end of the full segments of the ring's log whose messages are all visible in their queues. */
+    public long endOfFullSegments(CommitLog log) {
+        // The entries between the state's index and the first of the log are Raft's own.
+        ChainPoint applied = log.pointAfter(Math.max(publishedIndex, log.firstIndex() - 1));
+        long end = applied == null ? log.startOffset() : applied.endOffset();
+        return end - end % log.segmentBytes();
+    }
+
     /** Returns the index of the last entry whose messages are certainly visible in their queues. */
     public long publishedIndex() {
         return publishedIndex;
     }
 
-    /** Sets the listener that the apply thread calls after a retention has changed. */
-    public void onChange(Runnable newListener) {
-        listener = newListener;
+    /** Adds a listener that the apply thread calls after a retention has changed. */
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
     }
 
     /**
@@ -235,6 +251,14 @@ public final class ArchiveState implements StatePart {
             store(batch, topic);
         }
         return true;
+    }
+
+    /** Drops the blocks before the new start of a queue. */
+    void trimmed(StateBatch batch, Topic topic, int queueId, long offset) {
+        RetainedTopic retained = topic.retained();
+        if (retained != null) {
+            raiseStart(batch, retained, queueId, offset);
+        }
     }
 
     private static void raiseStart(StateBatch batch, RetainedTopic topic, int queueId, long offset) {
@@ -379,7 +403,7 @@ public final class ArchiveState implements StatePart {
         publishedHoldOffset = holdOffset;
         if (publishedRevision != revision) {
             publishedRevision = revision;
-            listener.run();
+            listeners.forEach(Runnable::run);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogSizes {
     /** The size of a queue, including its start in the log and its slot in a page. */
-    static final int QUEUE_BYTES = 88;
+    static final int QUEUE_BYTES = 104;
 
     static final int OFFSET_BYTES = 48;
     static final int CONSUMED_TOPIC_BYTES = 128;
@@ -28,7 +28,7 @@ public final class CatalogSizes {
     private static final int MIN_RESERVED_QUEUES = 256;
 
     /** The size of a topic without its name, of which a nameserver in the same process has a second copy. */
-    private static final int TOPIC_BYTES = 320;
+    private static final int TOPIC_BYTES = 328;
 
     private static final int ATTRIBUTE_BYTES = 104;
     private static final long GROUP_BYTES = 240;

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ final class CommittedOffsets implements OffsetView {
     private final CatalogState catalog;
     private final IdleGroups idle;
     private final Epochs epochs;
+    private BiConsumer<StateBatch, String> rewinds = (batch, topic) -> {};
     private int deletionsInRun;
 
     /** The offsets of one group. There is at least one. */
@@ -126,12 +128,19 @@ final class CommittedOffsets implements OffsetView {
     /** Sets the offset at which the group's consumers must continue, regardless of their current position. */
     void reset(StateBatch batch, OffsetCommit commit) {
         put(batch, commit, true, epochs.next(batch));
+        // A group of lite topics may be further than its offset.
+        rewinds.accept(batch, commit.topic());
         idle.active(batch, commit.group());
         resets.accept(commit);
     }
 
     void onReset(Consumer<OffsetCommit> listener) {
         resets = listener;
+    }
+
+    /** Sets the listener for the topics in which a group is reset, moves back, or gets its first offset in a queue. */
+    void onRewind(BiConsumer<StateBatch, String> listener) {
+        rewinds = listener;
     }
 
     /** Commits an offset unconditionally. */
@@ -176,7 +185,11 @@ final class CommittedOffsets implements OffsetView {
                 Family.OFFSETS,
                 StateKeys.ofGroup(commit.group(), queue),
                 StateKeys.committedOffset(commit.offset(), reset, epoch));
+        long before = committedOffset(commit.group(), commit.topic(), commit.queueId());
         putInMemory(commit, reset, epoch);
+        if (before == NONE || commit.offset() < before) {
+            rewinds.accept(batch, commit.topic());
+        }
     }
 
     /** Like {@link #groupsConsuming}, on the apply thread. The result must be passed to {@link #deleteTopic}. */

@@ -137,6 +137,9 @@ final class CoreRecordApplier implements StatePart {
         if (changed && topic != null && shared.featureLevel() >= FeatureLevel.LEVEL_4) {
             shared.archive().topicPut(batch, topic, before, record.payloadOffset());
         }
+        if (changed && before != null) {
+            shared.retention().changed(batch, before.name());
+        }
         return new Applied(changed);
     }
 
@@ -147,6 +150,7 @@ final class CoreRecordApplier implements StatePart {
         if (topic != null) {
             shared.history().deleted(batch, topic);
             shared.queues().deleteTopic(batch, topic);
+            shared.retention().deleteTopic(batch, topic);
             offsets.deleteTopic(batch, name, consumers);
             features.forEach(feature -> feature.topicDeleted(batch, name));
         }

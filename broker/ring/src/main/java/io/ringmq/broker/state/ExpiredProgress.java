@@ -203,6 +203,11 @@ public final class ExpiredProgress {
         return resumeOffset(stored(group, topic, queueId), position, topic, queueId, queues);
     }
 
+    /** Returns whether a position is recorded under a key. Thread-safe. */
+    public boolean contains(GroupTopic key) {
+        return topics.get(key.groupHash, key.topicHash) != NONE || positions.get(key.groupHash, key.topicHash) != NONE;
+    }
+
     /** Returns the offset at which a group resumes in a queue, for a group whose name is unknown. Thread-safe. */
     public long nextOffset(GroupTopic key, Topic topic, int queueId, QueueStore queues) {
         long position = Math.max(0, positions.get(key.groupHash, key.topicHash));

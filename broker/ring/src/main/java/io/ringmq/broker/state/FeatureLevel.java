@@ -35,12 +35,18 @@ public final class FeatureLevel implements StatePart {
     /** The level that adds lite topics. */
     public static final int LEVEL_5 = 5;
 
+    /** The level at which the ring decides what is deleted, records losses, and moves backlogs into local packs. */
+    public static final int LEVEL_6 = 6;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = LEVEL_5;
+    public static final int LATEST = LEVEL_6;
 
     private static final byte[] KEY = StateKeys.name("featureLevel");
 
+    private static final byte[] DATED_FROM = StateKeys.name("datedFrom");
+
     private volatile int level;
+    private volatile long datedFrom;
     private IntConsumer listener = raised -> {};
 
     /** Raises the level of the ring, unless it is already at least that high. The payload is: version 1, level 4. */
@@ -56,12 +62,13 @@ public final class FeatureLevel implements StatePart {
         }
     }
 
-    private FeatureLevel(int level) {
+    private FeatureLevel(int level, long datedFrom) {
+        this.datedFrom = datedFrom;
         this.level = level;
     }
 
     static FeatureLevel load(StateStore store) {
-        return new FeatureLevel(requireSupported(storedIn(store)));
+        return new FeatureLevel(requireSupported(storedIn(store)), StateKeys.number(store, DATED_FROM));
     }
 
     /** Returns the level stored in a state. This release may not support it. */
@@ -99,6 +106,11 @@ public final class FeatureLevel implements StatePart {
         return level;
     }
 
+    /** Returns the physical offset at which the ring reached level 6, or {@link Long#MAX_VALUE} below that level. */
+    public long datedFrom() {
+        return level < LEVEL_6 ? Long.MAX_VALUE : datedFrom;
+    }
+
     @Override
     public Set<Byte> recordTypes() {
         return Set.of(RecordType.FEATURE_LEVEL);
@@ -112,6 +124,10 @@ public final class FeatureLevel implements StatePart {
             return new Applied(false);
         }
         batch.put(Family.META, KEY, StateKeys.longBytes(requested));
+        if (level < LEVEL_6 && requested >= LEVEL_6) {
+            datedFrom = record.payloadOffset();
+            batch.put(Family.META, DATED_FROM, StateKeys.longBytes(datedFrom));
+        }
         level = requested;
         listener.accept(requested);
         return new Applied(true);

@@ -5,7 +5,10 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Reads what {@link PayloadWriter} wrote. Any malformed input causes a {@link MalformedRecordException}. */
 public final class PayloadReader {
@@ -147,5 +150,10 @@ public final class PayloadReader {
             }
         }
         return true;
+    }
+
+    /** Reads a count, and as many elements of at least two bytes. */
+    <T> List<T> getList(Supplier<T> element) {
+        return IntStream.range(0, getCount(2)).mapToObj(index -> element.get()).toList();
     }
 }

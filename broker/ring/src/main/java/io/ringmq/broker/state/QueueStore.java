@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +22,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues of all topics. Their end offsets are in memory and their messages in the index. A queue starts at the
- * first message that is still in this node's log. That start is the only value here that is not determined by the log's
+ * The queues of all topics. Their end offsets are in memory and their messages in the index. A queue starts where
+ * the ring has decided, or else at the first message that this replica has in its log or its packs. The latter is not determined by the log's
  * entries, so applying a record never uses it. {@link CompactedQueues} reads the rows before it, and {@link ArchivedQueue} the archived messages.
  */
 public final class QueueStore implements QueueView {
@@ -36,6 +37,7 @@ public final class QueueStore implements QueueView {
     private final CatalogState catalog;
     private final QueueIndex index;
     private final ArchiveIndex archive;
+    private final LocalPacks packs;
     private volatile @Nullable BlockSource blocks;
     private volatile LongSupplier logStart = () -> 0;
     private volatile LongSupplier searchClock = () -> Long.MAX_VALUE;
@@ -50,24 +52,25 @@ public final class QueueStore implements QueueView {
 
     private final Deque<List<IndexedMessage>> spareLists = new ArrayDeque<>();
 
-    private QueueStore(CatalogState catalog, QueueIndex index, ArchiveIndex archive) {
+    private QueueStore(CatalogState catalog, QueueIndex index, ArchiveIndex archive, LocalPacks packs) {
+        this.packs = packs;
         this.archive = archive;
         this.catalog = catalog;
         this.index = index;
     }
 
-    static QueueStore load(StateStore store, CatalogState catalog, ArchiveIndex archive) {
+    static QueueStore load(StateStore store, CatalogState catalog, ArchiveIndex archive, LocalPacks packs) {
         Map<Integer, Topic> topics = new HashMap<>();
         catalog.forEachTopic(topic -> topics.put(topic.id(), topic));
         QueueIndex index = new QueueIndex(store);
-        index.forEachEnd((topicId, queueId, endOffset) -> {
+        index.forEachEnd((topicId, queueId, endOffset, endBytes) -> {
             Topic topic = topics.get(topicId);
             if (topic == null) {
                 throw new IllegalStateException("a queue in the store belongs to no topic");
             }
-            topic.queue(queueId).restore(endOffset);
+            topic.queue(queueId).restore(endOffset, endBytes);
         });
-        return new QueueStore(catalog, index, archive);
+        return new QueueStore(catalog, index, archive, packs);
     }
 
     /** Appends a message to a queue and returns its offset. */
@@ -84,11 +87,21 @@ public final class QueueStore implements QueueView {
         index.deleteTopic(batch, topic.id());
     }
 
-    /** Writes one index record for each queue that received messages in the entry. */
-    void endOfEntry(StateBatch batch) {
+    /**
+     * Writes one index record for each queue that received messages in the entry.
+     *
+     * @param countsBytes whether the feature level allows records with the size of the earlier messages
+     */
+    void endOfEntry(StateBatch batch, boolean countsBytes) {
         for (StoredQueue queue : changedInEntry) {
             if (!queue.topic().deleted()) {
-                index.append(batch, queue.topic().id(), queue.queueId(), queue.baseOffset(), queue.entryMessages());
+                index.append(
+                        batch,
+                        queue.topic().id(),
+                        queue.queueId(),
+                        queue.baseOffset(),
+                        countsBytes ? queue.countEntry() : QueueIndex.UNCOUNTED,
+                        queue.entryMessages());
                 if (queue.markChanged()) {
                     changedInRun.add(queue);
                 }
@@ -148,9 +161,94 @@ public final class QueueStore implements QueueView {
         index.setClock(searchClock);
     }
 
-    /** Deletes the index records of messages that are no longer in the log; see {@link QueueIndex#trim}. */
+    /** Deletes the index records of messages that this replica has deleted; see {@link QueueIndex#trim}. */
     long trim() {
-        return index.trim(logStart.getAsLong());
+        long start = logStart.getAsLong();
+        if (packs.firstPosition(start) == start) {
+            return index.trim(start, QueueIndex.Kept.NOTHING);
+        }
+        Map<Integer, Topic> topics = new HashMap<>();
+        catalog.forEachTopic(topic -> topics.put(topic.id(), topic));
+        return index.trim(start, (topicId, queueId) -> {
+            Topic topic = topics.get(topicId);
+            StoredQueue queue = topic == null ? null : topic.findQueue(queueId);
+            return queue == null ? 0 : keptFrom(queue);
+        });
+    }
+
+    /** Returns the first offset that the replicas must have on their disks, because it is neither deleted nor archived. */
+    private static long keptFrom(StoredQueue queue) {
+        RetainedTopic retained = queue.topic().retained();
+        return Math.max(startOf(queue), retained == null ? 0 : retained.archivedEnd(queue.queueId()));
+    }
+
+    /** Returns the offset before which the ring has deleted or hidden the messages. */
+    private static long startOf(StoredQueue queue) {
+        RetainedTopic retained = queue.topic().retained();
+        return Math.max(queue.firstOffset(), retained == null ? 0 : retained.start(queue.queueId()));
+    }
+
+    /** Returns the offset before which the ring has deleted the messages of a queue. It is the same on all replicas. */
+    public long start(String topic, int queueId) {
+        StoredQueue queue = find(topic, queueId);
+        return queue == null ? 0 : startOf(queue);
+    }
+
+    /** Returns the messages in a range of physical offsets that the replicas must have on their disks, by queue. */
+    public List<QueueSpan> keptIn(long fromPosition, long toPosition) {
+        List<QueueSpan> spans = new ArrayList<>();
+        catalog.forEachTopic(topic -> {
+            for (int queueId : topic.usedQueues()) {
+                StoredQueue queue = Objects.requireNonNull(topic.findQueue(queueId));
+                long from = search(queue, keptFrom(queue), fromPosition);
+                long to = search(queue, from, toPosition);
+                if (from < to) {
+                    spans.add(new QueueSpan(topic, queueId, from, to));
+                }
+            }
+        });
+        spans.sort(
+                Comparator.comparingInt((QueueSpan span) -> span.topic().id()).thenComparingInt(QueueSpan::queueId));
+        return spans;
+    }
+
+    /** Returns the first offset from a given one on that is at or after a physical offset. Most searches end at their first look. */
+    private long search(StoredQueue queue, long fromOffset, long physicalOffset) {
+        int topicId = queue.topic().id();
+        long end = Math.max(fromOffset, queue.maxOffset());
+        return index.firstFrom(topicId, queue.queueId(), fromOffset, Math.min(end, fromOffset + 1), physicalOffset)
+                        == fromOffset
+                ? fromOffset
+                : index.firstFrom(topicId, queue.queueId(), fromOffset, end, physicalOffset);
+    }
+
+    /** Returns the first index entries of a span that are still kept, or none. */
+    public List<QueueEntry> readKept(QueueSpan span, int maxEntries) {
+        long from = Math.max(
+                span.from(), keptFrom(Objects.requireNonNull(span.topic().findQueue(span.queueId()))));
+        List<QueueEntry> entries = from >= span.to()
+                ? List.of()
+                : index.read(span.topic().id(), span.queueId(), from, (int) Math.min(maxEntries, span.to() - from));
+        Invariant.check(
+                !entries.isEmpty() || from >= span.to() || span.topic().deleted(),
+                "the index has every message that the ring keeps");
+        return entries;
+    }
+
+    /** Returns the size of the messages in spans; see {@link QueueIndex#bytesBetween}. */
+    public long bytes(List<QueueSpan> spans) {
+        return spans.stream()
+                .mapToLong(span -> index.bytesBetween(span.topic().id(), span.queueId(), span.from(), span.to()))
+                .sum();
+    }
+
+    /** Returns the size of a queue's messages from an offset on, as far as this replica has them in its log and its packs. */
+    public long bytesFrom(String topic, int queueId, long offset) {
+        StoredQueue queue = find(topic, queueId);
+        return queue == null
+                ? 0
+                : index.bytesBetween(
+                        queue.topic().id(), queueId, Math.max(offset, firstInLog(queue)), queue.maxOffset());
     }
 
     @Override
@@ -203,21 +301,31 @@ public final class QueueStore implements QueueView {
         return queue == null ? 0 : queue.pendingMaxOffset();
     }
 
-    /**
-     * Returns the first offset that is in the log and has not expired. The value is cached, and searched again by position after the log's
-     * start has moved.
-     */
+    /** Returns the first offset that is in the log or a pack, and has not been deleted. */
     private long firstInLog(StoredQueue queue) {
-        long physicalOffset = logStart.getAsLong();
+        long start = logStart.getAsLong();
+        long packedFrom = packs.firstPosition(start);
+        long keptFrom = keptFrom(queue);
+        if (keptFrom == startOf(queue)) {
+            return Math.max(keptFrom, cachedSearch(queue, packedFrom));
+        }
+        // Archived messages are not moved into packs.
+        long logged = cachedSearch(queue, start);
+        return Math.max(
+                startOf(queue),
+                logged <= keptFrom || packedFrom == start ? logged : search(queue, keptFrom, packedFrom));
+    }
+
+    /** Returns the first offset at or after a physical offset. The value is cached until another position is asked for. */
+    private long cachedSearch(StoredQueue queue, long physicalOffset) {
         StoredQueue.Start known = queue.start();
         if (known.logStart() != physicalOffset) {
-            long least = known.logStart() < physicalOffset ? known.minOffset() : 0;
-            long first = index.firstFrom(queue.topic().id(), queue.queueId(), least, queue.maxOffset(), physicalOffset);
-            known = new StoredQueue.Start(physicalOffset, first);
+            known = new StoredQueue.Start(
+                    physicalOffset,
+                    search(queue, known.logStart() < physicalOffset ? known.minOffset() : 0, physicalOffset));
             queue.setStart(known);
         }
-        RetainedTopic retained = queue.topic().retained();
-        return retained == null ? known.minOffset() : Math.max(known.minOffset(), retained.start(queue.queueId()));
+        return known.minOffset();
     }
 
     /** Returns the offset that separates the messages of a queue before a log position from the rest. */
@@ -226,10 +334,31 @@ public final class QueueStore implements QueueView {
         if (queue == null) {
             return 0;
         }
-        long found = index.firstFrom(queue.topic().id(), queueId, firstInLog(queue), queue.maxOffset(), physicalOffset);
-        return queue.isCompacted() && isBeforeLogStart(physicalOffset)
+        long first = firstInLog(queue);
+        long found = search(queue, first, physicalOffset);
+        return queue.isCompacted() && found == first && first > 0
                 ? compacted().firstFrom(queue, physicalOffset)
                 : found;
+    }
+
+    /** Returns whether rows may stand for messages of a topic at a position, because the log's part of a queue begins after it. */
+    private boolean mayBeRow(Topic topic, long physicalOffset) {
+        return isBeforeLogStart(physicalOffset)
+                || Arrays.stream(topic.usedQueues())
+                        .mapToObj(topic::findQueue)
+                        .anyMatch(queue ->
+                                queue != null && queue.firstOffset() > 0 && !hasBefore(queue, physicalOffset + 1));
+    }
+
+    private boolean hasBefore(StoredQueue queue, long physicalOffset) {
+        long first = firstInLog(queue);
+        return index.firstFrom(
+                        queue.topic().id(),
+                        queue.queueId(),
+                        first,
+                        Math.min(queue.maxOffset(), first + 1),
+                        physicalOffset)
+                > first;
     }
 
     /** Like {@link SharedState#firstFrom}, but also searches the archive, which may throw; see {@link BlockSource}. */
@@ -303,7 +432,7 @@ public final class QueueStore implements QueueView {
     @Nullable
     QueueEntry rowAt(String topicName, long physicalOffset) {
         Topic topic = catalog.find(topicName);
-        return topic != null && topic.config().compacted() && isBeforeLogStart(physicalOffset)
+        return topic != null && topic.config().compacted() && mayBeRow(topic, physicalOffset)
                 ? compacted().rowAt(topic, physicalOffset)
                 : null;
     }
@@ -313,7 +442,7 @@ public final class QueueStore implements QueueView {
         Topic topic = catalog.find(topicName);
         QueueEntry row =
                 topic != null && topic.config().compacted() ? compacted().rowOf(topic, key) : null;
-        return row != null && isBeforeLogStart(row.physicalOffset()) ? row : null;
+        return topic != null && row != null && mayBeRow(topic, row.physicalOffset()) ? row : null;
     }
 
     /**

@@ -183,6 +183,18 @@ public final class RecordType {
     /** Lets the leader delete expired packs and orphans from the store. */
     public static final byte RELEASE_PACKS = 123;
 
+    /** Raises the starts of a topic's queues, and records who loses messages. See {@link RetentionCommand} for this type and the next three. */
+    public static final byte TRIM_QUEUES = 111;
+
+    /** Dates the full segments, and lets the replicas release the front of their logs. */
+    public static final byte RELEASE_LOG = 112;
+
+    /** Remembers or forgets groups that read a topic without having offsets in it. */
+    public static final byte NOTE_READERS = 113;
+
+    /** Forgets recorded losses. */
+    public static final byte DISMISS_LOSSES = 114;
+
     /** Changes a client's subscriptions to lite topics. See {@code LiteCommand} for this type and the next two. */
     public static final byte LITE_SUBSCRIBE = 71;
 
@@ -231,6 +243,7 @@ public final class RecordType {
             case HOLD_ROWS, RELEASE_ROWS, FENCE_RETRIES -> FeatureLevel.LEVEL_4;
             case EXPIRE_MESSAGES, ADD_PACK, HOLD_LOG, RELEASE_PACKS -> FeatureLevel.LEVEL_4;
             case LITE_SUBSCRIBE, LITE_RESET, LITE_SWEEP, LITE_TAKE, LITE_SUSPEND, LITE_RELEASE -> FeatureLevel.LEVEL_5;
+            case TRIM_QUEUES, RELEASE_LOG, NOTE_READERS, DISMISS_LOSSES -> FeatureLevel.LEVEL_6;
             default -> FeatureLevel.LATEST;
         };
     }

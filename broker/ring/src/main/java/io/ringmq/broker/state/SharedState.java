@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
@@ -52,6 +53,8 @@ public final class SharedState implements RingView {
     private final CatalogSizes sizes;
     private final KeyIndex keys;
     private final ArchiveState archive;
+    private final RetentionState retention;
+    private final LocalPacks packs;
     private volatile LongSupplier logStart = () -> 0;
     private volatile PopProgress.Source pops = (group, topic, queueId) -> null;
     private volatile ConsumptionListener consumption = ConsumptionListener.NONE;
@@ -70,10 +73,13 @@ public final class SharedState implements RingView {
         this.time = RingTime.load(store);
         this.catalog = CatalogState.load(store);
         this.archive = new ArchiveState(store, catalog, time);
-        this.queues = QueueStore.load(store, catalog, archive.index());
+        this.packs = LocalPacks.load(store);
+        this.queues = QueueStore.load(store, catalog, archive.index(), packs);
+        this.retention = new RetentionState(store, catalog, archive, level, time);
         this.idle = IdleGroups.load(store);
         Epochs epochs = new Epochs(store, level);
         this.offsets = CommittedOffsets.load(store, catalog, idle, epochs);
+        offsets.onRewind(retention::changed);
         this.history = new RingHistory(store, this, epochs);
         this.expired = new ExpiredProgress(store);
         this.fences = RetryFences.load(store);
@@ -104,6 +110,15 @@ public final class SharedState implements RingView {
 
     public ArchiveState archive() {
         return archive;
+    }
+
+    public RetentionState retention() {
+        return retention;
+    }
+
+    @Override
+    public LocalPacks packs() {
+        return packs;
     }
 
     public QueueStore queues() {
@@ -280,7 +295,7 @@ public final class SharedState implements RingView {
     }
 
     void endOfEntry(StateBatch batch) {
-        queues.endOfEntry(batch);
+        queues.endOfEntry(batch, retention.isActive());
         keys.endOfEntry(batch);
     }
 
@@ -290,7 +305,7 @@ public final class SharedState implements RingView {
         catalog.publish(listener);
     }
 
-    /** Makes queues start at the log's first physical offset on this node, which may increase at any time. */
+    /** Sets the source of the log's first physical offset on this node, which may increase at any time. */
     public void setLogStart(LongSupplier logStart) {
         this.logStart = logStart;
         queues.setLogStart(logStart);
@@ -302,19 +317,24 @@ public final class SharedState implements RingView {
     }
 
     /**
-     * Deletes the index entries of messages that are no longer in the log. This only frees space, and changes no query
+     * Deletes the index entries of messages that this replica has deleted. This only frees space, and changes no query
      * result. One thread may call it concurrently with the apply thread.
      *
      * @return the number of messages whose entries were deleted
      */
     public long trimIndex() {
-        keys.trim(logStart.getAsLong());
+        keys.trim(packs.firstPosition(logStart.getAsLong()));
         return queues.trim();
+    }
+
+    /** Like {@link #trimIndex}, for the keys of the messages in a range of physical offsets that have not been moved into a pack. */
+    public void trimKeys(long fromPosition, long toPosition, LongPredicate isMoved) {
+        keys.trim(fromPosition, toPosition, isMoved);
     }
 
     /** Returns whether replicas that have applied the same log have the same value for a store key. */
     public static boolean isSameEverywhere(Family family, byte[] key) {
-        return family != Family.META || !FormerConsumers.owns(key);
+        return family != Family.META || !(FormerConsumers.owns(key) || LocalPacks.owns(key));
     }
 
     @Override
@@ -442,7 +462,7 @@ public final class SharedState implements RingView {
             String topic, String key, long fromMs, long toMs, long beforeOffset, int max) {
         ByteBuffer bytes = ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8));
         long hash = KeyHash.of(KeyHash.seed(topic), bytes, 0, bytes.limit());
-        long start = logStart.getAsLong();
+        long start = packs.firstPosition(logStart.getAsLong());
         return keys.find(new KeyQuery(hash, fromMs, toMs, beforeOffset, max)).stream()
                 .filter(position -> position.physicalOffset() >= start)
                 .toList();

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The start and end offsets of one queue. Only the apply thread may call methods other than {@link #maxOffset}, {@link
- * #pendingMaxOffset} and {@link #start}.
+ * #pendingMaxOffset}, {@link #firstOffset} and {@link #start}.
  */
 final class StoredQueue {
 
@@ -17,6 +17,8 @@ final class StoredQueue {
     private List<IndexedMessage> entryMessages = List.of();
 
     private long nextOffset;
+    private long countedBytes;
+    private volatile long firstOffset;
     private volatile long maxOffset;
     private volatile long pendingMaxOffset;
     private volatile Start start = AT_ZERO;
@@ -25,7 +27,7 @@ final class StoredQueue {
     /**
      * The start of the queue for a given start of the log.
      *
-     * @param logStart the physical offset of the first byte of the log
+     * @param logStart the physical offset from which this replica has messages
      * @param minOffset the offset of the first message after it, or the end of the queue at that time if there was none
      */
     record Start(long logStart, long minOffset) {}
@@ -44,7 +46,8 @@ final class StoredQueue {
     }
 
     /** Sets the end of a queue as loaded from the store. */
-    void restore(long loadedOffset) {
+    void restore(long loadedOffset, long loadedBytes) {
+        countedBytes = loadedBytes;
         nextOffset = loadedOffset;
         maxOffset = loadedOffset;
     }
@@ -72,6 +75,24 @@ final class StoredQueue {
                 "the order of a queue is that of the log");
         entryMessages.add(message);
         return nextOffset++;
+    }
+
+    /** Counts the size of the entry's messages, and returns that of the messages that were counted before. */
+    long countEntry() {
+        long before = countedBytes;
+        for (IndexedMessage message : entryMessages) {
+            countedBytes += message.sizeBytes();
+        }
+        return before;
+    }
+
+    /** Returns the offset before which the ring has deleted the messages. A compacted queue still has its rows there. */
+    long firstOffset() {
+        return firstOffset;
+    }
+
+    void setFirstOffset(long offset) {
+        firstOffset = offset;
     }
 
     List<IndexedMessage> entryMessages() {

@@ -28,6 +28,9 @@ public final class Topic {
 
     private final ObjLongConsumer<String> growth;
 
+    /** The {@link RetentionState#revision} of its last change. Only the apply thread uses it. */
+    long revision;
+
     /**
      * Creates a topic.
      *

@@ -95,6 +95,11 @@ public final class TimerFeature implements Feature.ArrivalListener {
         return Math.min(atLevels, timers.placeholdersFrom());
     }
 
+    /** Returns a physical offset before which no message waits that its delay level has passed. Read it after the level's progress. */
+    public long deferredFrom() {
+        return timers.placeholdersFrom();
+    }
+
     public DelayedMessageRecords later() {
         return later;
     }

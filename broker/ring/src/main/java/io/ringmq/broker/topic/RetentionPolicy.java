@@ -2,13 +2,18 @@ package io.ringmq.broker.topic;
 
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
+import io.ringmq.broker.config.LiveKey;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -42,6 +47,21 @@ public final class RetentionPolicy {
     public long retentionMs(RetainedTopic topic) {
         long own = topic.retentionMs();
         return own == TopicRetention.NONE ? logRetentionMs() : own;
+    }
+
+    /** Returns the ring's {@code defaultTopicRetention}, or {@link TopicRetention#NONE}. */
+    public long defaultRetentionMs() {
+        return TopicRetention.parse(view.changedSettings().get(LiveKey.DEFAULT_TOPIC_RETENTION.keyName()));
+    }
+
+    /** Returns the age at which a topic's messages are deleted even if they are needed, or {@link Long#MAX_VALUE}. */
+    public long maxAgeMs(TopicConfig topic) {
+        RetainedTopic retained = view.archive().topic(topic.name());
+        long ms = retained == null ? TopicRetention.NONE : retained.retentionMs();
+        if (ms == TopicRetention.NONE && !topic.compacted() && !topic.name().equals(SystemTopics.SCHEDULE)) {
+            ms = defaultRetentionMs();
+        }
+        return ms == TopicRetention.NONE ? Long.MAX_VALUE : ms;
     }
 
     /** Returns the longest time that one block spans, and thus how long a message may outlast its retention. */
@@ -78,16 +98,21 @@ public final class RetentionPolicy {
     }
 
     /**
-     * Returns a replacement for a topic with the attributes of the present retention, except for those that it sets, or
+     * Returns a replacement for a topic with the attributes of the present retention and size limit, except for those that it sets, or
      * removes as {@code -name}. To drop them would expire the archive.
      */
     public TopicConfig keepUnlessNamed(TopicConfig replacement) {
         TopicConfig existing = view.topic(replacement.name());
-        if (existing == null || !existing.attributes().containsKey(TopicRetention.ATTRIBUTE)) {
+        if (existing == null) {
             return replacement;
         }
         Map<String, String> attributes = new TreeMap<>(replacement.attributes());
-        for (String name : TopicRetention.ALL_ATTRIBUTES) {
+        List<String> names = new ArrayList<>(List.of(TopicSizeLimit.ATTRIBUTE, TopicSizeLimit.WHEN_FULL));
+        names.addAll(
+                existing.attributes().containsKey(TopicRetention.ATTRIBUTE)
+                        ? TopicRetention.ALL_ATTRIBUTES
+                        : List.of());
+        for (String name : names) {
             String present = existing.attributes().get(name);
             if (attributes.remove("-" + name) == null && present != null) {
                 attributes.putIfAbsent(name, present);
@@ -127,6 +152,7 @@ public final class RetentionPolicy {
      * @throws RefusedException if the ring could not keep that retention
      */
     public TopicConfig validate(TopicConfig requested) {
+        validateSizeLimit(requested);
         String period = requested.attributes().get(TopicRetention.ATTRIBUTE);
         if (period == null) {
             return requested;
@@ -157,6 +183,30 @@ public final class RetentionPolicy {
         return requested;
     }
 
+    private void validateSizeLimit(TopicConfig requested) {
+        String problem = TopicSizeLimit.problem(requested.attributes());
+        if (problem != null) {
+            throw invalid(problem);
+        }
+        if (TopicSizeLimit.of(requested.attributes()) == null) {
+            return;
+        }
+        if (view.featureLevel() < FeatureLevel.LEVEL_6) {
+            throw new RefusedException(
+                    Reason.FEATURE_LEVEL,
+                    "a size limit needs feature level 6; upgrade all nodes and run ringmq admin finalize");
+        }
+        if (reasonUnsupported(requested) != null || SystemTopics.isSystem(requested.name())) {
+            throw invalid(
+                    "compacted topics, retries, dead letters and the ring's own topics cannot have a size limit; leave it out");
+        }
+        if (TopicRetention.parse(requested.attributes().get(TopicRetention.ATTRIBUTE)) > logRetentionMs()) {
+            throw invalid(
+                    "topic " + requested.name()
+                            + " is archived, because its retention exceeds fileReservedTime, so it cannot have a size limit; leave out one of them");
+        }
+    }
+
     /** Refuses to confirm a retention that an earlier release has only stored. Writing it again would not apply it. */
     private TopicConfig requireInEffect(TopicConfig topic) {
         if (view.archive().topic(topic.name()) == null) {
@@ -173,7 +223,7 @@ public final class RetentionPolicy {
             return "a compacted topic keeps the last message of each key indefinitely";
         }
         return TopicNames.isRetry(topic.name()) || TopicNames.isDeadLetter(topic.name())
-                ? "retries and dead letters have the retention of the ring"
+                ? "retries and dead letters stay until they are handled, or for the ring's defaultTopicRetention"
                 : null;
     }
 

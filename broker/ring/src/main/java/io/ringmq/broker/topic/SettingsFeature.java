@@ -1,5 +1,7 @@
 package io.ringmq.broker.topic;
 
+import io.ringmq.broker.call.Refusal;
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.config.LiveKey;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
@@ -176,9 +178,20 @@ public final class SettingsFeature implements Feature {
                 throw new CommandException(ResponseCode.NO_PERMISSION, reasonNotChangeable(name));
             }
             requested.put(key.keyName(), storedText(key, text));
+            requireLevel(key, text);
             Durations.warningForSetting(name, text).ifPresent(LOG::warn);
         }
         return requested;
+    }
+
+    private void requireLevel(LiveKey<?> key, String text) {
+        if (key.equals(LiveKey.DEFAULT_TOPIC_RETENTION)
+                && !text.isEmpty()
+                && catalog.featureLevel() < FeatureLevel.LEVEL_6) {
+            throw new RefusedException(
+                    Refusal.Reason.FEATURE_LEVEL,
+                    key.keyName() + " needs feature level 6; upgrade all nodes and run ringmq admin finalize");
+        }
     }
 
     private static String storedText(LiveKey<?> key, String text) {

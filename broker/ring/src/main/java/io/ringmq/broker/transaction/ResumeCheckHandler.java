@@ -7,6 +7,9 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.ProposalHandlers;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.send.SendCommand;
+import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.OffsetCondition;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.header.TransactionHeaders.ResumeCheckHalfMessageHeader;
@@ -26,7 +29,9 @@ import io.ringmq.remoting.transport.Responder;
 import io.ringmq.store.key.KeyPosition;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,12 +68,16 @@ final class ResumeCheckHandler implements RequestHandler {
                 readAbandoned(ResumeCheckHalfMessageHeader.parse(request).messageId());
         WireMessage half = half(abandoned);
         requireNotCommitted(half);
+        List<ProposedRecord> resumption =
+                new ArrayList<>(List.of(once(abandoned), withCost(new RemotingCall(request, responder), half)));
+        // The ring keeps a message that was set aside until it is marked as handled.
+        DeadLetterMarks marks = new DeadLetterMarks(view, abandoned.topic(), abandoned.queueId());
+        List<OffsetCondition> marking =
+                marks.isHandled(abandoned.queueOffset()) ? null : marks.markConditions(abandoned.queueOffset());
+        Objects.requireNonNullElse(marking, List.<OffsetCondition>of())
+                .forEach(mark -> resumption.add(Records.condition(mark)));
         ProposalHandlers.propose(
-                proposals,
-                request,
-                responder,
-                List.of(once(abandoned), withCost(new RemotingCall(request, responder), half)),
-                results -> request.reply(ResponseCode.SUCCESS, null));
+                proposals, request, responder, resumption, results -> request.reply(ResponseCode.SUCCESS, null));
     }
 
     private ProposedRecord withCost(Call call, WireMessage half) {

@@ -106,7 +106,7 @@ class FeatureLevelTest {
         raise(2, false, ResponseCode.SUCCESS);
         assertTrue(raise(3, false, ResponseCode.ILLEGAL_OPERATION).contains("feature levels 1 to 2"));
         assertTrue(propose(new EncodedRecord(Byte.MAX_VALUE, ByteBuffer.allocate(1)), false)
-                .contains("needs feature level 5, and the ring has level 2"));
+                .contains("needs feature level 6, and the ring has level 2"));
         group.introductions.notified.put(OTHER, CURRENT);
         raise(3, false, ResponseCode.SUCCESS);
         assertEquals(3, status().level());
@@ -125,7 +125,7 @@ class FeatureLevelTest {
     void aRecordAboveTheLevelDoesNotEnterTheLog() {
         long lastIndex = group.log().lastIndex();
         assertEquals(
-                "this needs feature level 5, and the ring has level 1; upgrade all its nodes, then run raft-admin finalize",
+                "this needs feature level 6, and the ring has level 1; upgrade all its nodes, then run raft-admin finalize",
                 propose(new EncodedRecord(Byte.MAX_VALUE, ByteBuffer.allocate(1)), false));
         assertEquals(lastIndex, group.log().lastIndex());
     }

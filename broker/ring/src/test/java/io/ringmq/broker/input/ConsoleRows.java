@@ -4,6 +4,7 @@ import io.ringmq.remoting.header.DeadLetterHeaders.DeadLetterHeader;
 import io.ringmq.remoting.header.DeadLetterHeaders.HandleDeadLettersHeader;
 import io.ringmq.remoting.header.DeadLetterHeaders.InspectDeadLettersHeader;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
+import io.ringmq.remoting.header.StorageHeaders;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.GroupFacts;
@@ -38,6 +39,24 @@ final class ConsoleRows {
         return List.of(
                 new BadInputRow(RequestCode.INSPECT_REPLICA),
                 new BadInputRow(RequestCode.INSPECT_SETTINGS),
+                new BadInputRow(RequestCode.DESCRIBE_STORAGE, new StorageHeaders.DescribeStorageHeader(TOPIC))
+                        .wrong("topic", "unknown", ResponseCode.TOPIC_NOT_EXIST, "not exist"),
+                new BadInputRow(RequestCode.PURGE_TOPIC, new StorageHeaders.PurgeTopicHeader(TOPIC, 0))
+                        .required("topic", "beforePosition")
+                        .numbers("beforePosition")
+                        .wrong("beforePosition", "-1", ResponseCode.INVALID_PARAMETER, "negative")
+                        .wrong("topic", "SCHEDULE_TOPIC_XXXX", ResponseCode.INVALID_PARAMETER, "when they are due"),
+                new BadInputRow(RequestCode.LIST_LOSSES),
+                new BadInputRow(RequestCode.DISMISS_LOSSES, new StorageHeaders.DismissLossesHeader(null, null, 1))
+                        .required("sequence")
+                        .numbers("sequence"),
+                new BadInputRow(
+                                RequestCode.READ_STORED_MESSAGES,
+                                new StorageHeaders.ReadStoredMessagesHeader(TOPIC, 0, 0, 1))
+                        .required("topic", "queueId", "queueOffset", "maxMessages")
+                        .numbers("queueId", "queueOffset", "maxMessages")
+                        .wrong("maxMessages", "0", ResponseCode.INVALID_PARAMETER, "at least 1")
+                        .wrong("queueOffset", "999999", ResponseCode.QUERY_NOT_FOUND, "no message"),
                 new BadInputRow(RequestCode.LIST_BACKLOGS, new ListBacklogsHeader(TOPIC, null, 1, 5L, true, null, null))
                         .numbers("keptQueues", "keptMs")
                         .wrong("keptMs", "-1", INVALID, "negative")

@@ -4,6 +4,7 @@ import io.ringmq.broker.access.AccessControl;
 import io.ringmq.broker.admin.AdminAccess;
 import io.ringmq.broker.budget.Budgets;
 import io.ringmq.broker.budget.Capacity;
+import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.cluster.Peers;
@@ -73,6 +74,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A ring of one replica without Raft, disk or network, on a clock that the test advances. Everything runs inline. */
@@ -111,6 +113,9 @@ public final class TestRing implements AutoCloseable {
 
     /** True if there is space for due messages while writes are refused. */
     public boolean hasReserve = true;
+
+    /** The usage of the disk, which is unknown by default. */
+    public Supplier<@Nullable DiskUsage> disk = () -> null;
 
     /** The value of the ring's {@link RestoredFlag}. */
     boolean restored;
@@ -496,6 +501,11 @@ public final class TestRing implements AutoCloseable {
         @Override
         public boolean hasReserve() {
             return hasReserve;
+        }
+
+        @Override
+        public @Nullable DiskUsage disk() {
+            return disk.get();
         }
     }
 

@@ -188,7 +188,7 @@ class TimerDeliveryTest {
         ring.stepDown();
         ring.timer.advance(3_600_000);
         assertEquals(0, delivered());
-        assertEquals(1, ring.timer.pending(), "a follower only records the last hour");
+        assertEquals(3, ring.timer.pending(), "a follower only records the last hour, and checks and frees its disk");
     }
 
     @Test

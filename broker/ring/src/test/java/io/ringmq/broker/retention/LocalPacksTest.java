@@ -1,0 +1,168 @@
+package io.ringmq.broker.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.LocalPack;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.store.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that packs are compacted, scrubbed and repaired, and that no segment goes before a snapshot has its pack. */
+class LocalPacksTest {
+    private final FillingRing site = new FillingRing();
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    private static void moveBacklog(FillingRing at) {
+        at.group("billing").commit("orders", 0, 0);
+        at.send("orders", 300);
+        at.churn(40);
+    }
+
+    private LocalPack pack() {
+        return Objects.requireNonNull(site.view().packs().from(0));
+    }
+
+    private void flipBit(long position) throws IOException {
+        try (DiskFile file = site.state.files().open(pack().name())) {
+            ByteBuffer oneByte = ByteBuffer.allocate(1);
+            file.read(oneByte, position);
+            file.write(
+                    new ByteBuffer[] {
+                        oneByte.put(0, (byte) (oneByte.get(0) ^ 4)).clear()
+                    },
+                    position);
+        }
+    }
+
+    private void connectTo(FillingRing other) {
+        site.ring.nameservers.brokers =
+                Map.of("ring-0", new BrokerData("DefaultCluster", "ring-0", Map.of(1L, "localhost:2"), null, false));
+        site.ring.peers = (address, request, timeoutMs) ->
+                CompletableFuture.completedFuture(other.ring.handle(request).response());
+    }
+
+    @Test
+    void aDamagedOrMissingPackIsAnErrorUntilAnotherReplicaSuppliesItsMessages() throws IOException {
+        try (FillingRing other = new FillingRing()) {
+            moveBacklog(site);
+            moveBacklog(other);
+            List<WireMessage> stored = site.pullAll("orders");
+            flipBit(100);
+            site.ring.pull(TestRing.pullHeader("orders", 0, "*")).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+            site.settle();
+            assertTrue(String.valueOf(site.retention().problem())
+                    .contains("offset 0 in queue 0 of topic orders is damaged"));
+            connectTo(other);
+            site.settle();
+            assertEquals(stored, site.pullAll("orders"));
+            assertNull(site.retention().problem());
+
+            site.state.files().delete(pack().name());
+            site.restart();
+            site.ring.pull(TestRing.pullHeader("orders", 0, "*")).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+            site.view().packs().suspects().clear();
+            connectTo(other);
+            site.settle();
+            assertEquals(stored, site.pullAll("orders"));
+            assertEquals(List.of(), site.losses());
+        }
+    }
+
+    @Test
+    void theScrubFindsDamageThatNoReaderHasMet() throws IOException {
+        try (FillingRing other = new FillingRing()) {
+            moveBacklog(site);
+            moveBacklog(other);
+            connectTo(other);
+            LocalPack damaged = pack();
+            flipBit(damaged.sizeBytes() - 100);
+            site.timer.advance(PackScrub.FIRST_DELAY_MS);
+            assertTrue(pack().generation() > damaged.generation());
+            assertEquals(300, site.pullAll("orders").size());
+        }
+    }
+
+    @Test
+    void noDamagedByteGivesAWrongMessage() throws IOException {
+        site.group("billing").commit("orders", 0, 0);
+        site.group("billing").send("orders", 0, "a", "b", "c");
+        site.churn(40);
+        List<WireMessage> stored = site.pullAll("orders");
+        for (long position = 0; position < pack().sizeBytes(); position++) {
+            flipBit(position);
+            Command response =
+                    site.ring.pull(TestRing.pullHeader("orders", 0, "*")).response();
+            assertTrue(
+                    response.code() == ResponseCode.SERVICE_NOT_AVAILABLE || stored.equals(TestRing.messages(response)),
+                    "at " + position);
+            flipBit(position);
+        }
+    }
+
+    @Test
+    void aDamagedMessageThatIsGivenUpEndsTheProblem() throws IOException {
+        moveBacklog(site);
+        flipBit(100);
+        site.timer.advance(PackScrub.FIRST_DELAY_MS);
+        assertNotNull(site.retention().problem());
+        site.group("billing").commit("orders", 0, 100);
+        site.settle();
+        assertNull(site.retention().problem());
+        assertEquals(200, site.pullAll("orders").size());
+    }
+
+    @Test
+    void aPackIsRewrittenWhenHalfOfItIsDead() {
+        moveBacklog(site);
+        long sizeBytes = pack().sizeBytes();
+        site.group("billing").commit("orders", 0, 100);
+        site.settle();
+        assertEquals(sizeBytes, pack().sizeBytes());
+        site.group("billing").commit("orders", 0, 200);
+        site.settle();
+        assertTrue(pack().sizeBytes() < sizeBytes / 2);
+        assertEquals(100, site.pullAll("orders").size());
+    }
+
+    @Test
+    void noSegmentIsDeletedBeforeASnapshotHasItsPack() {
+        site.churn(2);
+        var unused = site.ring.group().snapshots().take();
+        site.log().truncatePrefix(site.log().lastIndex());
+        site.takesSnapshots = false;
+        site.set("maxLogBytes=16MiB");
+        site.churn(20);
+        assertEquals(0, site.log().startOffset());
+        site.takesSnapshots = true;
+        site.settle();
+        assertTrue(site.log().endOffset() - site.log().startOffset() <= 16 * FillingRing.MIB);
+    }
+
+    @Test
+    void messagesThatWereDiscardedForACopyCountAsDamagedAndNotAsDeleted() throws IOException {
+        moveBacklog(site);
+        site.view().packs().discard(site.log().startOffset());
+        site.restart();
+        assertEquals(List.of(), site.state.files().list());
+        assertEquals(0, site.view().minOffset("orders", 0));
+        site.ring.pull(TestRing.pullHeader("orders", 0, "*")).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+    }
+}

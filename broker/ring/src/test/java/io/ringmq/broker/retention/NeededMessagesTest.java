@@ -1,0 +1,253 @@
+package io.ringmq.broker.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ringmq.broker.lite.LiteRing;
+import io.ringmq.broker.ring.Entry;
+import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.broker.state.ArchiveCommand;
+import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.RetentionCommand;
+import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.store.queue.Boundary;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that each kind of need keeps its messages through a filling disk and a long weekend, and that nothing else is kept. */
+class NeededMessagesTest {
+    private final FillingRing site = new FillingRing();
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    /** Writes twice the disk's size, and lets four days pass. */
+    private void weekend() {
+        site.churn(80);
+        site.timer.skip(TimeUnit.DAYS.toMillis(4));
+        site.churn(40);
+        assertTrue(site.log().startOffset() > 80 * FillingRing.MIB);
+    }
+
+    @Test
+    void aStoppedGroupGetsItsBacklogAsItWasStored() {
+        site.send("orders", 110);
+        site.group("billing").commit("orders", 0, 10);
+        List<WireMessage> before = site.pullAll("orders");
+        weekend();
+        site.restart();
+        assertEquals(before.subList(10, 110), site.pullAll("orders"));
+        assertEquals(List.of(), site.losses());
+
+        site.finish("billing", "orders");
+        site.settle();
+        assertEquals(110, site.view().minOffset("orders", 0));
+        assertEquals(0, site.view().packs().sizeBytes());
+    }
+
+    @Test
+    void aMovedMessageIsFoundByKeyAndIdAndCanBeSentBack() {
+        site.group("billing").commit("orders", 0, 0);
+        site.send("orders", 5_000);
+        WireMessage stored = site.pullAll("orders").get(7);
+        weekend();
+        Command byKey = Command.request(
+                RequestCode.QUERY_MESSAGE,
+                Map.of(
+                        "topic",
+                        "orders",
+                        "key",
+                        "k7",
+                        "maxNum",
+                        "8",
+                        "beginTimestamp",
+                        "0",
+                        "endTimestamp",
+                        Long.toString(Long.MAX_VALUE)));
+        Command byId = Command.request(
+                RequestCode.VIEW_MESSAGE_BY_ID, Map.of("offset", Long.toString(stored.physicalOffset())));
+        for (Command lookup : List.of(byKey, byId)) {
+            assertEquals(
+                    List.of(stored), TestRing.messages(site.ring.handle(lookup).response(ResponseCode.SUCCESS)));
+        }
+        assertEquals(7, site.view().offsetByTimestamp("orders", 0, stored.storeTimestampMs(), Boundary.LOWER));
+        site.group("billing").sendBack("orders", 0, 7, -1);
+        assertEquals(stored.body(), site.pullAll("%DLQ%billing").get(0).body());
+
+        site.group("billing").commit("orders", 0, 8);
+        site.settle();
+        site.ring.handle(byKey).response(ResponseCode.QUERY_NOT_FOUND);
+        site.ring.handle(byId).response(ResponseCode.SYSTEM_ERROR);
+    }
+
+    @Test
+    void retriesDelayedMessagesAndOpenDeadLettersStay() {
+        site.send("orders", 4);
+        site.finish("billing", "orders");
+        site.group("billing").sendBack("orders", 0, 0, -1);
+        site.group("billing").sendBack("orders", 0, 1, -1);
+        site.group("billing").sendBack("orders", 0, 2, 1);
+        site.group("billing").sendBack("orders", 0, 3, 18);
+        site.ring.propose(Records.condition(new DeadLetterMarks(site.view(), "%DLQ%billing", 0).raisingFloor(1, 0)));
+        weekend();
+        assertEquals(0, site.pullAll("orders").size());
+        assertEquals(2, site.pullAll("%RETRY%billing").size());
+        assertEquals(
+                List.of(1L),
+                site.pullAll("%DLQ%billing").stream()
+                        .map(WireMessage::queueOffset)
+                        .toList());
+    }
+
+    @Test
+    void aPoppedMessageStaysUntilItIsAcknowledged() {
+        site.group("billing").send("orders", 0, "a", "b", "c");
+        site.group("billing").consumeAllBut("orders", false, "b");
+        weekend();
+        assertEquals(List.of("b"), site.group("billing").texts("orders"));
+    }
+
+    @Test
+    void aTransactionThatWasGivenUpStaysUntilItIsResumed() {
+        String topic = SystemTopics.TRANSACTION_CHECK_EXCEEDED;
+        site.trySend("orders", 0, 10, "TRAN_MSG\1true\2PGROUP\1pg\2UNIQ_KEY\1" + "A".repeat(32) + "\2")
+                .response(ResponseCode.SUCCESS);
+        site.timer.advance(TimeUnit.MINUTES.toMillis(10));
+        weekend();
+        WireMessage kept = site.pullAll(topic).get(0);
+        String id = MessageIds.encode(kept.storeHost(), kept.physicalOffset());
+        site.ring
+                .handle(Command.request(RequestCode.RESUME_CHECK_HALF_MESSAGE, Map.of("msgId", id)))
+                .response(ResponseCode.SUCCESS);
+        site.settle();
+        assertEquals(1, site.view().minOffset(topic, 0));
+    }
+
+    @Test
+    void aLiteTopicStaysForItsReaderAndItsExpirationIsALoss() {
+        LiteRing lite = new LiteRing(site.ring, Entry.LEADER);
+        lite.subscribe("client", "a");
+        lite.send("a1", "a2", "a3");
+        weekend();
+        assertEquals(3, lite.progress().lag());
+        assertEquals(3, site.pullAll(lite.parent().name()).size());
+        lite.putParent(",+lite.topic.expiration=1").response(ResponseCode.SUCCESS);
+        site.settle();
+        assertEquals(
+                List.of(3L),
+                site.lossRows().stream()
+                        .filter(loss -> loss.reason() == LossBody.Reason.LITE_EXPIRATION)
+                        .map(LossBody::messages)
+                        .toList());
+    }
+
+    @Test
+    void aTopicWithoutGroupsStaysForTheReservedTimeEvenOnAFillingDisk() {
+        site.send("orders", 10);
+        site.churn(80);
+        assertEquals(10, site.pullAll("orders").size());
+        weekend();
+        assertEquals(0, site.pullAll("orders").size());
+        assertEquals(List.of(), site.losses());
+    }
+
+    @Test
+    void finishedMessagesStayWhileTheDiskHasRoomAndAWrongClockDoesNotAgeThem() {
+        site.churn(10);
+        site.ring.setForwardMs = TimeUnit.DAYS.toMillis(4);
+        site.timer.advance(TimeUnit.HOURS.toMillis(25));
+        assertEquals(0, site.view().minOffset("clicks", 0));
+        site.timer.skip(TimeUnit.HOURS.toMillis(48));
+        site.timer.advance(TimeUnit.HOURS.toMillis(24));
+        assertEquals(10 * FillingRing.MIB, site.log().startOffset());
+        assertTrue(site.view().minOffset("clicks", 0) > 300);
+    }
+
+    @Test
+    void groupsWithoutOffsetsCountAfterTheyHaveDisconnected() {
+        site.ring.createTopic("news", 1);
+        site.send("orders", 5);
+        site.send("news", 5);
+        heartbeat("stuck", "CLUSTERING", "orders");
+        heartbeat("screens", "BROADCASTING", "news");
+        site.settle();
+        site.restart();
+        site.finish("other", "orders");
+        site.finish("other", "news");
+        site.churn(80);
+        assertEquals(5, site.pullAll("news").size());
+        weekend();
+        assertEquals(5, site.pullAll("orders").size());
+        assertEquals(0, site.pullAll("news").size());
+
+        site.ring.propose(Records.deleteGroup("stuck", true));
+        site.settle();
+        assertEquals(0, site.pullAll("orders").size());
+        assertEquals(List.of(), site.view().retention().readers());
+    }
+
+    private void heartbeat(String group, String model, String topic) {
+        String body = """
+   {"clientID": "c-%s", "producerDataSet": [], "consumerDataSet": [{"groupName": "%s", "consumeType": "CONSUME_PASSIVELY",
+    "messageModel": "%s", "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
+    "subscriptionDataSet": [{"topic": "%s", "subString": "*", "expressionType": "TAG", "subVersion": 1}]}]}""".formatted(group, group, model, topic);
+        site.ring
+                .handle(Command.request(RequestCode.HEART_BEAT, Map.of())
+                        .withBody(body.getBytes(StandardCharsets.UTF_8)))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void aRecordIsSkippedIfAGroupHasMovedBackSinceTheLeaderLooked() {
+        site.send("orders", 5);
+        site.finish("billing", "orders");
+        var trim = new RetentionCommand.Trim(
+                "orders",
+                Objects.requireNonNull(site.view().find("orders")).id(),
+                site.view().retention().revision(),
+                List.of(new ArchiveCommand.QueueStart(0, 5)),
+                List.of());
+        site.group("billing").reset("orders", 0);
+        site.restart();
+        assertEquals(List.of(new ApplyResult.Skipped()), site.ring.propose(trim.toRecord()));
+        assertEquals(5, site.pullAll("orders").size());
+    }
+
+    @Test
+    void belowTheLevelANodeDeletesOnlyTheSegmentsBeforeTheFirstNeededMessage() {
+        TestRing old = TestRing.upgraded(null);
+        old.propose(new FeatureLevel.Raise(FeatureLevel.LEVEL_5).toRecord());
+        old.close();
+        try (FillingRing upgraded = new FillingRing(old.files)) {
+            upgraded.churn(5);
+            upgraded.group("billing").commit("orders", 0, 0);
+            upgraded.send("orders", 3);
+            upgraded.foreignBytes = 28 * FillingRing.MIB;
+            upgraded.churn(3);
+            assertEquals(5 * FillingRing.MIB, upgraded.log().startOffset());
+            assertEquals(0, upgraded.view().packs().sizeBytes());
+
+            upgraded.ring.raiseLevel();
+            upgraded.churn(20);
+            assertEquals(3, upgraded.pullAll("orders").size());
+            assertTrue(upgraded.log().startOffset() > 20 * FillingRing.MIB);
+            assertEquals(List.of(), upgraded.losses());
+        }
+    }
+}
