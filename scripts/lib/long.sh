@@ -9,7 +9,7 @@ readonly parts=(normal unit simulation upgrades backup migration matrix greedy f
 classes_of() {
   case "$1" in
     upgrades) echo UpgradeIT StoreUpgradeIT ;;
-    backup) echo BackupIT BackupFaultsIT RestoreRateIT SecondSiteIT S3StoresIT ArchiveIT ArchiveDrainIT ;;
+    backup) echo BackupIT BackupFaultsIT RestoreRateIT SecondSiteIT S3StoresIT ArchiveIT ArchiveDrainIT BacklogIT ;;
     migration) echo MigrationIT LargeMigrationIT BesideApacheIT SdkInteropIT ApacheLiteTopicsIT LiteRateIT ;;
     matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT LiteFaultsIT ;;
     greedy) echo GreedyClientIT ;;
