@@ -18,6 +18,7 @@ import io.ringmq.store.commitlog.ChainPoint;
 import io.ringmq.store.commitlog.CommitLog;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -152,6 +153,11 @@ final class GroupSnapshots implements Snapshots {
         return manifest == null ? null : new Lease(options.files(), manifest);
     }
 
+    @Override
+    public List<String> takeDamagedPacks() {
+        return options == null ? List.of() : options.files().takeDamagedPacks();
+    }
+
     /** A lease. It changes nothing once the group is closed, because a reopened group then owns the directory. */
     private final class Lease implements SnapshotLease {
         private final SnapshotFiles snapshots;
@@ -181,6 +187,11 @@ final class GroupSnapshots implements Snapshots {
                 }
                 return !closed && damage == null;
             }
+        }
+
+        @Override
+        public boolean verifyPack(Manifest.StateFile pack) throws IOException {
+            return snapshots.verifyPack(manifest, pack);
         }
 
         @Override

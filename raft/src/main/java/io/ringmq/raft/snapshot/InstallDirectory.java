@@ -7,12 +7,18 @@ import io.ringmq.store.disk.Disk;
 import io.ringmq.store.disk.NioDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +56,9 @@ public final class InstallDirectory {
     private final Path snapshot;
     private final String group;
 
+    /** The files of the copy that this instance has verified, by name. */
+    private final Map<String, Manifest.StateFile> finished = new HashMap<>();
+
     /**
      * Creates an instance.
      *
@@ -80,6 +89,7 @@ public final class InstallDirectory {
 
     /** Deletes the copy, and leaves the group's files alone. */
     public void discard() throws IOException {
+        finished.clear();
         FileTree.delete(install);
     }
 
@@ -102,17 +112,58 @@ public final class InstallDirectory {
         }
     }
 
-    /** Starts the copy of this snapshot, unless it has already been started. */
+    /**
+     * Starts or continues the copy of a snapshot. It keeps what it has of the files with the same name, size and checksum in
+     * the snapshot before, and links such packs from the group's own snapshot.
+     */
     public void begin(Manifest manifest) throws IOException {
-        if (manifest.equals(manifest())) {
+        Manifest before = manifest();
+        if (manifest.equals(before)) {
             return;
         }
-        FileTree.delete(snapshot);
         FileTree.createDirectory(install);
         FileTree.createDirectory(snapshot);
         FileTree.createDirectory(snapshot.resolve("state"));
-        FileTree.write(snapshot.resolve("MANIFEST"), ManifestCodec.encode(manifest));
+        Map<String, Manifest.StateFile> shared = sharedFiles(before, manifest);
+        finished.keySet().retainAll(shared.keySet());
+        for (Path path : FileTree.list(snapshot.resolve("state"))) {
+            if (!shared.containsKey(String.valueOf(path.getFileName()))) {
+                Files.delete(path);
+            }
+        }
+        linkOwnPacks(manifest);
+        Path written = scratch("MANIFEST");
+        FileTree.write(written, ManifestCodec.encode(manifest));
+        Files.move(written, snapshot.resolve("MANIFEST"), StandardCopyOption.ATOMIC_MOVE);
         FileTree.syncDirectory(snapshot);
+    }
+
+    private static Map<String, Manifest.StateFile> sharedFiles(@Nullable Manifest one, Manifest other) {
+        Set<Manifest.StateFile> files = new HashSet<>(one == null ? List.of() : one.files());
+        return other.files().stream()
+                .filter(files::remove)
+                .collect(Collectors.toMap(Manifest.StateFile::name, file -> file));
+    }
+
+    /** A replica that needs a second copy soon after the first has most of the packs. */
+    private void linkOwnPacks(Manifest manifest) throws IOException {
+        for (Path own :
+                Files.exists(root.resolve(SNAPSHOTS)) ? FileTree.list(root.resolve(SNAPSHOTS)) : List.<Path>of()) {
+            try {
+                for (Manifest.StateFile file : sharedFiles(
+                                ManifestCodec.decode(Files.readAllBytes(own.resolve("MANIFEST"))), manifest)
+                        .values()) {
+                    Path pack = own.resolve("state").resolve(file.name());
+                    if (file.isPack()
+                            && pack.toFile().length() == file.sizeBytes()
+                            && Files.notExists(statePath(file))) {
+                        Files.createLink(statePath(file), pack);
+                    }
+                }
+            } catch (FileSystemException | SnapshotException e) {
+                LOG.debug("Group {}: the copy takes no further packs from {}", group, own, e);
+            }
+        }
     }
 
     private Path statePath(Manifest.StateFile file) {
@@ -123,6 +174,17 @@ public final class InstallDirectory {
     public long copiedBytes(Manifest.StateFile file) throws IOException {
         Path path = statePath(file);
         return Files.exists(path) ? Files.size(path) : 0;
+    }
+
+    /** Returns whether a file is complete, and this instance has verified it. */
+    public boolean isFinished(Manifest.StateFile file) throws IOException {
+        return file.equals(finished.get(file.name())) && copiedBytes(file) == file.sizeBytes();
+    }
+
+    /** Deletes what has been copied of a file. */
+    public void discard(Manifest.StateFile file) throws IOException {
+        finished.remove(file.name());
+        Files.deleteIfExists(statePath(file));
     }
 
     /** Appends to a file. */
@@ -138,10 +200,11 @@ public final class InstallDirectory {
     public void finish(Manifest.StateFile file) throws IOException {
         Path path = statePath(file);
         if (Files.size(path) != file.sizeBytes() || FileTree.checksum(path) != file.crc()) {
-            Files.delete(path);
+            discard(file);
             throw new SnapshotException("the copy of file " + file.name() + " does not have its checksum");
         }
         FileTree.force(path);
+        finished.put(file.name(), file);
     }
 
     /** Returns a path for temporary files, which are deleted with the copy. */
@@ -154,7 +217,8 @@ public final class InstallDirectory {
             throws IOException {
         List<Manifest.StateFile> files = new ArrayList<>();
         for (Path path : FileTree.list(checkpoint)) {
-            files.add(SnapshotFiles.checksum(path));
+            Manifest.StateFile known = finished.get(String.valueOf(path.getFileName()));
+            files.add(known != null && Files.isSameFile(path, statePath(known)) ? known : SnapshotFiles.checksum(path));
         }
         begin(manifest.apply(files));
         replace(checkpoint, snapshot.resolve("state"));

@@ -1,6 +1,7 @@
 package io.ringmq.raft.snapshot;
 
 import io.ringmq.store.commitlog.ChainPoint;
+import io.ringmq.store.state.StateFiles;
 import java.util.List;
 
 /**
@@ -28,6 +29,8 @@ public record Manifest(
     /** The highest feature level whose snapshots this release reads. */
     public static final int LATEST_LEVEL = 6;
 
+    private static final int PACKS_LEVEL = 6;
+
     /**
      * A file of the state.
      *
@@ -35,7 +38,15 @@ public record Manifest(
      * @param sizeBytes the file's length
      * @param crc the CRC32C of its content
      */
-    public record StateFile(String name, long sizeBytes, int crc) {}
+    public record StateFile(String name, long sizeBytes, int crc) {
+        /**
+         * Returns whether this is one of the {@link StateFiles}. A state opens without a pack, and repairs it from other replicas,
+         * so a snapshot stays usable if one is damaged or missing.
+         */
+        public boolean isPack() {
+            return name.endsWith(StateFiles.SUFFIX);
+        }
+    }
 
     public Manifest {
         files = List.copyOf(files);
@@ -74,6 +85,19 @@ public record Manifest(
     /** Returns the term of the snapshot's last entry. */
     public long term() {
         return point.term();
+    }
+
+    /** Returns this manifest with other files. */
+    public Manifest withFiles(List<StateFile> others) {
+        return new Manifest(group, point, stateIndex, logStartOffset, members, others, level);
+    }
+
+    /**
+     * Returns whether the replica moves needed messages from its log into packs. The snapshot then has all of them together
+     * with the log from any start that the replica had before its next snapshot.
+     */
+    public boolean movesMessages() {
+        return level >= PACKS_LEVEL;
     }
 
     /** Returns the total size of the state's files. */

@@ -4,6 +4,8 @@ import io.ringmq.store.disk.NioDisk;
 import io.ringmq.store.disk.NumberedFiles;
 import io.ringmq.store.state.StateFiles;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -12,6 +14,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *  damaged-state/       the state itself, if it was found damaged; likewise
  * </pre>
  *
- * <p>A snapshot gets its final name once everything in it is durable. Thread-safe.
+ * <p>A snapshot gets its final name once everything in it is durable. A damaged or missing {@linkplain Manifest.StateFile#isPack pack}
+ * does not count as damage of the snapshot. Thread-safe.
  */
 public final class SnapshotFiles {
 
@@ -40,10 +45,14 @@ public final class SnapshotFiles {
     private static final String UNFINISHED = ".tmp";
     private static final String DAMAGED = "damaged-";
 
+    private static final int MAX_DAMAGED_PACKS = 1_024;
+
     private final Path root;
     private final String group;
     /** The indexes of the snapshots that are being copied to other replicas, with one element per copy. */
     private final List<Long> leased = new ArrayList<>();
+
+    private final BlockingQueue<String> damagedPacks = new ArrayBlockingQueue<>(MAX_DAMAGED_PACKS);
 
     private volatile @Nullable Manifest newest;
 
@@ -100,7 +109,7 @@ public final class SnapshotFiles {
         }
         for (Manifest.StateFile stateFile : manifest.files()) {
             Path path = directory.resolve(STATE).resolve(stateFile.name());
-            if (!Files.exists(path) || Files.size(path) != stateFile.sizeBytes()) {
+            if (!stateFile.isPack() && (!Files.exists(path) || Files.size(path) != stateFile.sizeBytes())) {
                 throw new SnapshotException("its file " + stateFile.name() + " is missing or cut short");
             }
         }
@@ -276,7 +285,7 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Verifies the checksum of every file of a leased snapshot. A damaged snapshot is set aside.
+     * Verifies the checksums of a leased snapshot, except those of its packs. A damaged snapshot is set aside.
      *
      * @return whether the snapshot is intact
      * @throws IOException if the disk fails
@@ -287,6 +296,40 @@ public final class SnapshotFiles {
             discardDamaged(manifest, damage);
         }
         return damage == null;
+    }
+
+    /** See {@link SnapshotLease#verifyPack}. */
+    public boolean verifyPack(Manifest manifest, Manifest.StateFile pack) throws IOException {
+        Path path = statePath(manifest, pack);
+        if (Files.exists(path) && hasChecksum(path, pack.crc())) {
+            return true;
+        }
+        if (Files.notExists(directory(manifest.index()))) {
+            throw new IOException("the snapshot at index " + manifest.index() + " is gone");
+        }
+        LOG.warn("The pack {} is damaged or missing, and is written again; check the disk", path);
+        // The scrub finds those for which there is no room.
+        boolean unused = damagedPacks.offer(pack.name());
+        return false;
+    }
+
+    /** A file that the disk cannot read has no checksum. */
+    private static boolean hasChecksum(Path path, int crc) throws IOException {
+        try {
+            return FileTree.checksum(path) == crc;
+        } catch (FileSystemException | ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("Cannot read {}", path, e);
+            return false;
+        }
+    }
+
+    /** See {@link Snapshots#takeDamagedPacks}. */
+    public List<String> takeDamagedPacks() {
+        List<String> names = new ArrayList<>();
+        damagedPacks.drainTo(names);
+        return names;
     }
 
     /**
@@ -311,7 +354,9 @@ public final class SnapshotFiles {
         FileTree.delete(copy);
         FileTree.createDirectory(copy);
         for (Manifest.StateFile file : manifest.files()) {
-            linkOrCopy(statePath(manifest, file), copy.resolve(file.name()));
+            if (!file.isPack() || Files.exists(statePath(manifest, file))) {
+                linkOrCopy(statePath(manifest, file), copy.resolve(file.name()));
+            }
         }
         FileTree.syncDirectory(copy);
         Files.move(copy, stateDirectory, StandardCopyOption.ATOMIC_MOVE);
@@ -344,13 +389,13 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Reads all files of a leased snapshot, and returns its damage, or null if it is intact. It takes no lock, because
+     * Reads a leased snapshot without its packs, and returns its damage, or null if it is intact. It takes no lock, because
      * the apply thread and votes would wait for the reads.
      */
     public @Nullable SnapshotException findDamage(Manifest manifest) throws IOException {
         for (Manifest.StateFile file : manifest.files()) {
             Path path = statePath(manifest, file);
-            if (!Files.exists(path) || FileTree.checksum(path) != file.crc()) {
+            if (!file.isPack() && (!Files.exists(path) || FileTree.checksum(path) != file.crc())) {
                 return new SnapshotException("its file " + file.name() + " is damaged");
             }
         }

@@ -9,8 +9,13 @@ public interface SnapshotLease extends AutoCloseable {
     /** Returns unverified bytes of one of the manifest's files. They are fewer than requested only at its end. */
     byte[] read(Manifest.StateFile file, long offset, int maxBytes) throws IOException;
 
-    /** Verifies all files, and returns whether they are intact. A damaged snapshot is not leased again. */
+    /** Verifies all files but the packs, and returns whether they are intact. A damaged snapshot is not leased again. */
     boolean verify() throws IOException;
+
+    /** Verifies a pack, and returns whether it is intact. A damaged one is {@linkplain Snapshots#takeDamagedPacks reported}. */
+    default boolean verifyPack(Manifest.StateFile pack) throws IOException {
+        return true;
+    }
 
     @Override
     void close() throws IOException;

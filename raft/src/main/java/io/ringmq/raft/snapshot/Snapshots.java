@@ -1,6 +1,7 @@
 package io.ringmq.raft.snapshot;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,4 +28,9 @@ public interface Snapshots {
     /** Returns a lease of the newest snapshot, or null if there is none. */
     @Nullable
     SnapshotLease lease();
+
+    /** Returns and forgets the names of the packs that a copy or a backup has found damaged or missing. */
+    default List<String> takeDamagedPacks() {
+        return List.of();
+    }
 }

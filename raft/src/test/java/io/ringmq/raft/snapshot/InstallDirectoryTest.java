@@ -164,7 +164,7 @@ class InstallDirectoryTest {
     }
 
     @Test
-    void aCopyResumesUnlessTheSnapshotHasChanged() throws IOException {
+    void aCopyResumesUnlessItsFileHasChanged() throws IOException {
         Manifest.StateFile file = manifest.files().get(0);
         directory.begin(manifest);
         directory.append(file, ByteBuffer.wrap(CONTENT, 0, 2));
@@ -177,11 +177,31 @@ class InstallDirectoryTest {
         Manifest other =
                 new Manifest("ring", new ChainPoint(60, 3, 7, 900), 59, 0, manifest.members(), manifest.files());
         again.append(file, ByteBuffer.wrap(CONTENT));
+        again.finish(file);
         again.begin(other);
-        assertEquals(0, again.copiedBytes(file));
+        assertTrue(again.isFinished(file));
         assertEquals(other, Objects.requireNonNull(directory.manifest()));
+
+        again.begin(other.withFiles(List.of(new Manifest.StateFile(file.name(), file.sizeBytes(), file.crc() + 1))));
+        assertEquals(0, again.copiedBytes(file));
         Files.writeString(root.resolve("install/snapshot/MANIFEST"), "damaged");
         assertNull(directory.manifest());
         assertUntouched();
+    }
+
+    @Test
+    void packsAreLinkedIntoTheStateAndIntoTheNextCopy() throws IOException {
+        Manifest.StateFile pack = new Manifest.StateFile(
+                "1.pack", CONTENT.length, manifest.files().get(0).crc());
+        manifest = manifest.withFiles(List.of(pack));
+        copy();
+        Object inode = Files.getAttribute(root.resolve("install/snapshot/state/1.pack"), "fileKey");
+        assertTrue(directory.commit(OPTIONS));
+        assertEquals(inode, Files.getAttribute(root.resolve("state/1.pack"), "fileKey"));
+
+        InstallDirectory next = new InstallDirectory(root, "ring");
+        next.begin(new Manifest("ring", new ChainPoint(60, 3, 7, 900), 59, 0, manifest.members(), manifest.files()));
+        next.finish(pack);
+        assertEquals(inode, Files.getAttribute(root.resolve("install/snapshot/state/1.pack"), "fileKey"));
     }
 }

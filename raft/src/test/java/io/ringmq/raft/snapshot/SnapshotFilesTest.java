@@ -156,4 +156,29 @@ class SnapshotFilesTest {
         String escaping = new String(text, StandardCharsets.UTF_8).replace("000001.sst", "../../x.ss");
         assertThrows(SnapshotException.class, () -> ManifestCodec.decode(escaping.getBytes(StandardCharsets.UTF_8)));
     }
+
+    @Test
+    void aDamagedOrMissingPackCostsNeitherTheOthersNorTheSnapshot() throws IOException {
+        SnapshotFiles files = open();
+        Path state = Files.createDirectory(files.begin(10));
+        for (String name : List.of("CURRENT", "cut.pack", "flipped.pack", "intact.pack", "missing.pack")) {
+            Files.writeString(state.resolve(name), "content");
+        }
+        Manifest manifest = manifest(files, 10);
+        files.commit(manifest);
+        Path taken = root.resolve("snapshots/00000000000000000010/state");
+        Files.writeString(taken.resolve("cut.pack"), "");
+        Files.writeString(taken.resolve("flipped.pack"), "Content");
+        Files.delete(taken.resolve("missing.pack"));
+
+        SnapshotFiles reopened = open();
+        assertEquals(manifest, reopened.restore(root.resolve("restored")));
+        assertTrue(Files.isSameFile(taken.resolve("intact.pack"), root.resolve("restored/intact.pack")));
+        assertTrue(reopened.verify(manifest));
+        for (Manifest.StateFile pack : manifest.files().subList(1, 5)) {
+            assertEquals(pack.name().equals("intact.pack"), reopened.verifyPack(manifest, pack));
+        }
+        assertEquals(List.of("cut.pack", "flipped.pack", "missing.pack"), reopened.takeDamagedPacks());
+        assertEquals(List.of(), reopened.takeDamagedPacks());
+    }
 }
