@@ -113,6 +113,7 @@ final class LogCleaner {
                 isTidy = true;
                 view.packs().tidy();
             }
+            group.snapshots().takeDamagedPacks().forEach(view.packs()::suspect);
             if (needsCopy(own)) {
                 makeRoomForCopy(own);
                 return IDLE;

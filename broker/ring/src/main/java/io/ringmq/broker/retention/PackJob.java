@@ -53,7 +53,12 @@ final class PackJob {
     private int singles;
 
     /** What jobs work with. */
-    record Context(SharedState view, CommitLog log, StoredMessages stored, PeerMessages peers) {}
+    record Context(SharedState view, CommitLog log, StoredMessages stored, Peers peers) {}
+
+    /** See {@link PeerMessages#read}. */
+    interface Peers {
+        CompletableFuture<Optional<ByteBuffer>> read(QueueSpan span, List<QueueEntry> entries);
+    }
 
     private PackJob(Context context, long from, long newFrom, long to, List<QueueSpan> spans) {
         this.context = context;

@@ -116,7 +116,7 @@ public final class RetentionFeature implements Feature {
         limit = new ReleaseLimit(group, needs, rules, sources.uploads, uptimeMs);
         peers = new PeerMessages(view, ring.stored(), sources.replicas);
         cleaner = new LogCleaner(
-                group, new PackJob.Context(view, group.log(), ring.stored(), peers), disk, limit, uptimeMs);
+                group, new PackJob.Context(view, group.log(), ring.stored(), peers::read), disk, limit, uptimeMs);
         trimming = new Trimming(needs, rules, this::disks, clock);
         sizeLimits = new SizeLimits(needs, group.log(), clock);
         walks = scheduler("retention", trimming);

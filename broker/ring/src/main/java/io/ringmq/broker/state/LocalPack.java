@@ -23,7 +23,7 @@ public record LocalPack(long from, long to, long generation, long sizeBytes) {
     }
 
     /** Returns the pack that has a name, or null if the file is something else. */
-    static @Nullable LocalPack parse(String name) {
+    public static @Nullable LocalPack parse(String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches()
                 ? new LocalPack(

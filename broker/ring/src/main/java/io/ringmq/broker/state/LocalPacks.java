@@ -70,6 +70,8 @@ public final class LocalPacks {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the packs of the state", e);
         }
+        // A pack is durable before the state's next flush.
+        loaded.packs.keySet().stream().findFirst().ifPresent(loaded::coverFrom);
         return loaded;
     }
 
@@ -103,6 +105,11 @@ public final class LocalPacks {
     /** Returns the size of all packs. */
     public long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** Returns all packs, in the order of the log. */
+    public List<LocalPack> all() {
+        return List.copyOf(packs.values());
     }
 
     /** Returns the pack whose range has a position, or else the next pack, or null. */
@@ -166,6 +173,14 @@ public final class LocalPacks {
     public void suspect(long position) {
         if (suspects.size() < MAX_SUSPECTS) {
             suspects.add(position);
+        }
+    }
+
+    /** Asks for the repair of the pack with a name, unless it has been replaced. */
+    public void suspect(String name) {
+        LocalPack pack = LocalPack.parse(name);
+        if (pack != null && pack.equals(packs.get(pack.from()))) {
+            suspect(pack.from());
         }
     }
 

@@ -46,6 +46,8 @@ final class FillingRing implements AutoCloseable {
 
     boolean takesSnapshots = true;
 
+    final List<String> damagedPacks = new ArrayList<>();
+
     private final MemoryDisk files;
     private final Random random = new Random(1);
     private @Nullable Manifest newest;
@@ -227,6 +229,13 @@ final class FillingRing implements AutoCloseable {
         @Override
         public @Nullable Instant newestTakenAt() {
             return null;
+        }
+
+        @Override
+        public List<String> takeDamagedPacks() {
+            List<String> names = List.copyOf(damagedPacks);
+            damagedPacks.clear();
+            return names;
         }
 
         @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.LocalPack;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
@@ -98,6 +99,33 @@ class LocalPacksTest {
             assertTrue(pack().generation() > damaged.generation());
             assertEquals(300, site.pullAll("orders").size());
         }
+    }
+
+    @Test
+    void aPackThatACopyOrABackupHasFoundDamagedIsWrittenAgain() throws IOException {
+        try (FillingRing other = new FillingRing()) {
+            moveBacklog(site);
+            moveBacklog(other);
+            connectTo(other);
+            LocalPack damaged = pack();
+            flipBit(100);
+            site.damagedPacks.add(damaged.name());
+            site.settle();
+
+            assertTrue(pack().generation() > damaged.generation());
+            assertEquals(300, site.pullAll("orders").size());
+        }
+    }
+
+    @Test
+    void aFirstPackCountsEvenIfTheStateWasLastFlushedBeforeIt() throws IOException {
+        site.group("billing").commit("orders", 0, 0);
+        site.send("orders", 300);
+        site.churn(2);
+        site.state.flush();
+        OfflinePacks.write(site.view(), site.log(), 0, FillingRing.MIB);
+
+        assertEquals(0, SharedState.load(site.state.crash()).packs().firstPosition(FillingRing.MIB));
     }
 
     @Test
