@@ -8,7 +8,7 @@ import io.ringmq.server.value.Counts;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The bytes that a running ring can take before it deletes old messages, by the limits of its log and of its disk. */
+/** The bytes that a running ring can take before it reaches the limits of its log and of its disk. */
 record Headroom(long logBytes, long diskBytes) {
     private static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -47,7 +47,7 @@ final class NodeRestore {
         }
         output.print(RingPoint.table(session, points), "");
         output.flush();
-        checkDisk(points);
+        boolean fits = checkDisk(points, addedBytes(points));
         omissions.requireAllowed();
         if (dryRun) {
             return;
@@ -58,6 +58,10 @@ final class NodeRestore {
             List<RingDownload> downloads = new ArrayList<>();
             for (RingPoint point : points) {
                 downloads.add(download(point, target.directory(point.ring())));
+            }
+            if (fits) {
+                // The listing does not show the packs that were written after the snapshots.
+                boolean unused = checkDisk(points, 0);
             }
             omissions.requireAllowed();
             for (RingDownload download : downloads) {
@@ -73,13 +77,17 @@ final class NodeRestore {
         output.note(config.node().nodeId() + " is restored, and is the only voter. " + nextSteps());
     }
 
-    /** Reports a disk that would be so full that the node deletes restored messages or refuses new ones. */
-    private void checkDisk(List<RingPoint> points) throws IOException {
+    private long addedBytes(List<RingPoint> points) throws IOException {
         long addedBytes = 0;
         for (RingPoint point : points) {
             addedBytes += point.restoredBytes()
                     - RingPoint.sizeOf(config.node().dataDir().resolve(point.ring()));
         }
+        return addedBytes;
+    }
+
+    /** Reports a disk that would be so full that the node gives up restored messages or refuses new ones, and returns whether it has room. */
+    private boolean checkDisk(List<RingPoint> points, long addedBytes) throws IOException {
         DiskUsage before = RestoreTarget.diskUsage(config);
         DiskUsage after = new DiskUsage(before.usedBytes() + addedBytes, before.usableBytes() - addedBytes);
         RetentionSettings.DiskRatios ratios = config.storage().retention().ratios();
@@ -87,20 +95,23 @@ final class NodeRestore {
         spareBytes = (after.usedBytes() + after.usableBytes()) / 100 * limit - after.usedBytes();
         if (after.usedPercent() > limit) {
             String text = String.format(
-                    "messages for which the disk has no room. It would be %.0f %% full, and the node deletes the oldest messages above %d %% and refuses new ones above %d %%; free %,d MiB",
+                    "messages for which the disk has no room. It would be %.0f %% full, and the ring gives up what only expired groups need above %d %%, and refuses sends above %d %%; free %,d MiB",
                     after.usedPercent(),
                     ratios.cleanForciblyPercent(),
                     ratios.warningPercent(),
                     ByteProgress.mebibytes(after.excessBytes(limit)));
             points.forEach(point -> omissions.add(point.ring(), text));
         }
+        return after.usedPercent() <= limit;
     }
 
     /** Downloads a ring, and reports the messages that this node could not deliver. */
     private RingDownload download(RingPoint point, InstallDirectory directory) throws IOException {
         RingDownload download = new RingDownload(session, store, point, directory, omissions);
         List<LostPacks> lost;
-        try (OfflineRing ring = download.open(point.point().lastIndex())) {
+        List<String> missing;
+        try (OfflineRing ring = download.open()) {
+            missing = prepare(point, download, ring);
             checkLogLimit(point, ring.state());
             noteExpiry(point, ring.state());
             lost = LostPacks.find(archive, point.ring(), ring.state(), topic -> true, false);
@@ -117,10 +128,34 @@ final class NodeRestore {
         if (longer.isPresent()) {
             spareBytes -= point.restoredStart() - longer.get().restoredStart();
             download = new RingDownload(session, store, longer.get(), directory, omissions);
-            download.open(point.point().lastIndex()).close();
+            try (OfflineRing ring = download.open()) {
+                missing = prepare(longer.get(), download, ring);
+            }
         }
+        reportMissing(point, missing);
         reportLost(point.ring(), lost, download.logStartOffset(), isOwnStore);
         return download;
+    }
+
+    /** Prepares the node's snapshot, and describes the messages that the ring keeps and the backup lacks. */
+    private static List<String> prepare(RingPoint point, RingDownload download, OfflineRing ring) throws IOException {
+        List<String> missing =
+                PackGap.describe(point.backup().hasDroppedLog() ? ring.deleteUpToMissing() : ring.missing());
+        download.prepareSnapshot(ring);
+        return missing;
+    }
+
+    private void reportMissing(RingPoint point, List<String> missing) {
+        for (String text : missing) {
+            if (point.backup().hasDroppedLog()) {
+                omissions.addExpected(point.ring(), text + ", up to the last one in the dropped log");
+            } else {
+                omissions.add(
+                        point.ring(),
+                        text
+                                + ", whose packs are lost or damaged. Groups stop before them until you reset them past these offsets");
+            }
+        }
     }
 
     private void reportLost(String ring, List<LostPacks> lost, long logStartOffset, boolean isOwnStore) {
@@ -162,7 +197,7 @@ final class NodeRestore {
             return;
         }
         String text = String.format(
-                "its oldest messages, because the log has %,d MiB and this node's maxLogBytes is %,d MiB; raise that setting on all nodes",
+                "its oldest messages that no group needs, because the log has %,d MiB and this node's maxLogBytes is %,d MiB; raise that setting on all nodes",
                 ByteProgress.mebibytes(logBytes), ByteProgress.mebibytes(limit));
         // With this limit, the ring would not have kept so much log before a snapshot.
         boolean keptMore = point.plans().get(0).snapshot().manifest().point().endOffset()

@@ -10,14 +10,19 @@ import io.ringmq.broker.inspect.PendingCount;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
+import io.ringmq.broker.state.ArchiveCommand.QueueStart;
 import io.ringmq.broker.state.PopProgress;
+import io.ringmq.broker.state.QueueSpan;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.ResultSink;
 import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.snapshot.FileTree;
 import io.ringmq.raft.snapshot.InstallDirectory;
+import io.ringmq.remoting.body.LossBody;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
@@ -38,7 +43,9 @@ import io.ringmq.store.state.StateStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,12 +59,18 @@ final class OfflineRing implements AutoCloseable {
     private static final int ENTRIES_PER_READ = 256;
     private static final int RECORD_CHECKSUM_POSITION = 8;
 
+    /** The log after which the index of its deleted messages is trimmed, if that log is not stored. */
+    private static final long TRIM_EVERY_BYTES = 1L << 30;
+
     private final String group;
     private final StateStore store;
     private final CommitLog log;
     private final List<String> skipped;
     private final RingParts parts;
     private final StoredMessages messages;
+    /** The messages that the ring keeps and the backup lacks, in the order of the log. */
+    private final List<QueueSpan> missing = new ArrayList<>();
+
     private int runBytes;
     private long logStartOffset;
 
@@ -70,13 +83,104 @@ final class OfflineRing implements AutoCloseable {
         String skipEntries = BackupStore.settings(reader.points()).getOrDefault("skipEntries", "");
         skipped = List.of(skipEntries.split(";"));
         parts = RingParts.load(store, ApplyListener.NONE);
-        parts.shared().setLogStart(() -> Math.max(log.startOffset(), logStartOffset));
+        parts.shared().setLogStart(() -> logStartOffset);
         messages = new StoredMessages(log, parts.shared());
     }
 
     /** Hides the messages before a physical offset, as retention had done. */
     void startLogAt(long offset) {
         logStartOffset = offset;
+    }
+
+    /** Now and then, trims the index of the log that was applied up to a position, and keeps what the ring does from another on. */
+    void trimIndex(long keptFrom, long position) {
+        if (position - Math.max(keptFrom, logStartOffset) >= TRIM_EVERY_BYTES
+                && state().retention().isActive()) {
+            endOfRun();
+            state().packs().coverFrom(keptFrom);
+            logStartOffset = position;
+            long unused = state().trimIndex();
+        }
+    }
+
+    CommitLog log() {
+        return log;
+    }
+
+    /** Records messages that cannot be read, and returns whether there were any. */
+    boolean addMissing(List<QueueSpan> spans) {
+        return missing.addAll(spans);
+    }
+
+    List<QueueSpan> missing() {
+        return List.copyOf(missing);
+    }
+
+    List<QueueSpan> missing(String topic) {
+        return missing.stream()
+                .filter(span -> span.topic().config().name().equals(topic))
+                .toList();
+    }
+
+    private List<QueueSpan> missing(String topic, int queueId) {
+        return missing(topic).stream().filter(span -> span.queueId() == queueId).toList();
+    }
+
+    /**
+     * Deletes the queues up to their last missing messages, with a further entry of the log, and returns what it has deleted. The
+     * ring records that as a purge.
+     */
+    List<QueueSpan> deleteUpToMissing() {
+        List<QueueSpan> deleted = new ArrayList<>();
+        for (List<QueueSpan> spans : PackGap.byTopic(missing).values()) {
+            Topic topic = spans.get(0).topic();
+            String name = topic.config().name();
+            Map<Integer, QueueSpan> fronts = new TreeMap<>();
+            spans.forEach(
+                    span -> fronts.put(span.queueId(), span.startingAt(state().firstInLog(name, span.queueId()))));
+            append(new RetentionCommand.Trim(
+                            name,
+                            topic.id(),
+                            state().retention().revision(),
+                            fronts.values().stream()
+                                    .map(span -> new QueueStart(span.queueId(), span.to()))
+                                    .toList(),
+                            topic.config().compacted() ? List.of() : losses(name, fronts.values()))
+                    .toRecord());
+            deleted.addAll(topic.config().compacted() ? List.of() : fronts.values());
+        }
+        missing.clear();
+        return deleted;
+    }
+
+    private List<RetentionCommand.Lost> losses(String topic, Collection<QueueSpan> spans) {
+        return state().groupsConsuming(topic).stream()
+                .sorted()
+                .map(consumer -> new RetentionCommand.Lost(
+                        consumer,
+                        LossBody.Reason.PURGE,
+                        spans.stream()
+                                .mapToLong(span -> Math.max(
+                                        0,
+                                        span.to()
+                                                - Math.max(
+                                                        span.from(), firstUnconsumed(consumer, topic, span.queueId()))))
+                                .sum()))
+                .filter(lost -> lost.messages() > 0)
+                .toList();
+    }
+
+    private void append(ProposedRecord record) {
+        ChainPoint last = pointAfter(log.lastIndex());
+        log.append(List.of(new FrameInput(last.index() + 1, last.term(), FrameType.DATA, 1, body(record))));
+        apply(last.index() + 1);
+        endOfRun();
+    }
+
+    private static ByteBuffer body(ProposedRecord record) {
+        ByteBuffer body = ByteBuffer.allocate(RecordFormat.sizeOf(record));
+        RecordFormat.write(record, body);
+        return body.flip();
     }
 
     ChainPoint pointAfter(long index) {
@@ -172,9 +276,7 @@ final class OfflineRing implements AutoCloseable {
         Map<String, String> attributes = new TreeMap<>(config.attributes());
         attributes.merge(TopicRetention.SKIP, String.join(" ", labels), (known, more) -> known + " " + more);
         ProposedRecord record = Records.putTopic(config.withAttributes(attributes), false);
-        ByteBuffer body = ByteBuffer.allocate(RecordFormat.sizeOf(record));
-        RecordFormat.write(record, body);
-        parts.fold().apply(state().appliedIndex() + 1, 0, log.endOffset(), body.flip(), ResultSink.NONE);
+        parts.fold().apply(state().appliedIndex() + 1, 0, log.endOffset(), body(record), ResultSink.NONE);
         endOfRun();
     }
 
@@ -190,28 +292,40 @@ final class OfflineRing implements AutoCloseable {
         state().queues().setBlockSource(null);
     }
 
+    boolean isEmpty(String topic) {
+        return Arrays.stream(state().usedQueues(topic))
+                .allMatch(queueId -> state().queues().start(topic, queueId) >= state().maxOffset(topic, queueId));
+    }
+
     private long count(String topic) {
         return Arrays.stream(state().usedQueues(topic))
-                .mapToLong(
-                        queueId -> ReadableOffsets.of(state(), topic, queueId).countFrom(0))
+                .mapToLong(queueId -> readable(topic, queueId).countFrom(0))
                 .sum();
+    }
+
+    ReadableOffsets readable(String topic, int queueId) {
+        return ReadableOffsets.of(state(), topic, queueId).without(missing(topic, queueId));
     }
 
     /** Passes the messages of a queue from an offset on to a consumer, holding one at a time. */
     void read(String topic, int queueId, long fromOffset, Consumer<WireMessage> consumer) {
+        List<QueueSpan> gaps = missing(topic, queueId);
         long next = state().firstReadable(topic, queueId, fromOffset);
         while (next < state().maxOffset(topic, queueId)) {
             List<QueueEntry> entries = state().read(topic, queueId, next, ENTRIES_PER_READ);
             if (entries.isEmpty()) {
                 return;
             }
-            entries.forEach(entry -> consumer.accept(MessageLayout.read(messages.read(List.of(entry)))));
+            entries.stream()
+                    .filter(entry -> gaps.stream()
+                            .noneMatch(gap -> gap.from() <= entry.queueOffset() && entry.queueOffset() < gap.to()))
+                    .forEach(entry -> consumer.accept(MessageLayout.read(messages.read(List.of(entry)))));
             next = state().firstReadable(
                             topic, queueId, entries.get(entries.size() - 1).queueOffset() + 1);
         }
     }
 
-    /** Returns the size of a topic's messages in the log. */
+    /** Returns the size of a topic's messages in the log and the local packs. */
     long logBytes(String topic) {
         long bytes = 0;
         for (int queueId : state().usedQueues(topic)) {

@@ -1,6 +1,7 @@
 package io.ringmq.backupcli;
 
 import io.ringmq.broker.state.Block;
+import io.ringmq.broker.state.QueueSpan;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
 import java.util.ArrayList;
@@ -50,5 +51,20 @@ record ReadableOffsets(List<Range> ranges) {
             left -= range.end - range.first;
         }
         return OptionalLong.empty();
+    }
+
+    /** Returns these offsets without those of ascending spans. */
+    ReadableOffsets without(List<QueueSpan> spans) {
+        List<Range> rest = new ArrayList<>();
+        for (Range range : ranges) {
+            long first = range.first;
+            for (QueueSpan span : spans) {
+                rest.add(new Range(first, Math.min(range.end, span.from())));
+                first = Math.max(first, span.to());
+            }
+            rest.add(new Range(first, range.end));
+        }
+        return new ReadableOffsets(
+                rest.stream().filter(range -> range.first < range.end).toList());
     }
 }

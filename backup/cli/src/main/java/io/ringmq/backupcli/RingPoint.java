@@ -15,8 +15,12 @@ import io.ringmq.raft.snapshot.InstallDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -60,7 +64,7 @@ record RingPoint(RestorePoints backup, List<Plan> plans, long logStartOffset) {
         return Math.max(logStartOffset, plans.get(0).logStartOffset());
     }
 
-    /** Returns about the size of the restored ring. The download can be larger. */
+    /** Returns about the size of the restored ring, without the packs that it has written since the snapshot. */
     long restoredBytes() {
         return plans.get(0).snapshot().manifest().stateBytes() + point().end().endOffset() - restoredStart();
     }
@@ -73,7 +77,8 @@ record RingPoint(RestorePoints backup, List<Plan> plans, long logStartOffset) {
     }
 
     void reportMissingLog(Plan plan, Omissions omissions) {
-        if (plan.logStartOffset() > logStartOffset) {
+        if (plan.logStartOffset() > logStartOffset
+                && !plan.snapshot().manifest().movesMessages()) {
             omissions.add(
                     ring(),
                     String.format(
@@ -90,13 +95,19 @@ record RingPoint(RestorePoints backup, List<Plan> plans, long logStartOffset) {
         return plans.get(0).point();
     }
 
+    /** Returns about the size of the download, which can be far larger than the ring. */
     private long sizeBytes() {
         return Download.sizeBytes(plans.get(0));
     }
 
-    Plan download(Session session, BackupStore store, InstallDirectory directory) throws IOException {
-        try (ByteProgress progress = new ByteProgress(session, "downloading " + ring(), sizeBytes())) {
-            return new Download(store.reader(backup, progress)).into(directory, plans, session.output()::note);
+    /** Downloads the snapshot of one of some plans, and the log that the point had. Returns that plan, with only this log. */
+    Plan download(Session session, BackupStore store, List<Plan> some, InstallDirectory directory) throws IOException {
+        List<Plan> stored = some.stream()
+                .map(plan -> plan.logStartOffset() >= logStartOffset ? plan : backup.from(plan, logStartOffset))
+                .toList();
+        try (ByteProgress progress =
+                new ByteProgress(session, "downloading " + ring(), Download.sizeBytes(stored.get(0)))) {
+            return new Download(store.reader(backup, progress)).into(directory, stored, session.output()::note);
         }
     }
 
@@ -119,7 +130,7 @@ record RingPoint(RestorePoints backup, List<Plan> plans, long logStartOffset) {
     static long requireSpace(Path root, List<RingPoint> points) throws IOException {
         long neededBytes = 0;
         for (RingPoint each : points) {
-            neededBytes += each.sizeBytes() - sizeOf(root.resolve(each.ring()));
+            neededBytes += each.restoredBytes() - sizeOf(root.resolve(each.ring()));
         }
         long freeBytes = Files.getFileStore(root).getUsableSpace();
         if (neededBytes > freeBytes) {
@@ -135,7 +146,13 @@ record RingPoint(RestorePoints backup, List<Plan> plans, long logStartOffset) {
             return 0;
         }
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
+            // The links to a file take its space once.
+            Map<Object, Long> sizes = new HashMap<>();
+            for (Path file : files.toList()) {
+                BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+            }
+            return sizes.values().stream().mapToLong(Long::longValue).sum();
         }
     }
 }

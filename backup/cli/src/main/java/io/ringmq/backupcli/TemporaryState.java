@@ -14,14 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a ring from its backup, in a temporary directory and without the log. Not thread-safe. */
+/** The state of a ring from its backup, in a temporary directory and without its log and packs. Not thread-safe. */
 final class TemporaryState implements AutoCloseable {
     static final Path DEFAULT_PARENT = Path.of(System.getProperty("java.io.tmpdir"));
 
     private final BackupReader reader;
     private final Path root;
     private @Nullable OfflineRing ring;
-    private long appliedIndex;
 
     /** Creates the directory, into which one state can then be loaded. */
     TemporaryState(BackupStore store, RestorePoints backup, Path parent) throws IOException {
@@ -34,21 +33,15 @@ final class TemporaryState implements AutoCloseable {
         return open(snapshot).state();
     }
 
+    /** Returns the plan by which the state of a point is loaded. */
+    static Plan planOf(RestorePoints backup, LogObject point) {
+        return backup.plans(point, Long.MAX_VALUE).findFirst().orElseThrow();
+    }
+
     SharedState load(LogObject point) throws IOException {
-        Plan plan = reader.points().plans(point, Long.MAX_VALUE).findFirst().orElseThrow();
+        Plan plan = planOf(reader.points(), point);
         OfflineRing opened = open(plan.snapshot());
-        try (BackupReader.LogObjects objects = reader.open(plan.log())) {
-            for (int i = 0; i < plan.log().size(); i++) {
-                objects.read(
-                        i,
-                        frames -> frames.forEach(frame -> {
-                            if (frame.entry().index() == appliedIndex + 1 && appliedIndex < point.lastIndex()) {
-                                opened.apply(frame);
-                                appliedIndex++;
-                            }
-                        }));
-            }
-        }
+        new Download(reader).replay(plan, plan.point().end(), opened::apply);
         opened.endOfRun();
         return opened.state();
     }
@@ -56,8 +49,7 @@ final class TemporaryState implements AutoCloseable {
     private OfflineRing open(SnapshotObject snapshot) throws IOException {
         InstallDirectory directory =
                 new InstallDirectory(root, reader.points().backup().ring());
-        new Download(reader).copyState(snapshot, directory);
-        appliedIndex = snapshot.index();
+        new Download(reader).copyState(snapshot.withoutPacks(), directory, warning -> {});
         ring = new OfflineRing(reader, directory);
         return ring;
     }

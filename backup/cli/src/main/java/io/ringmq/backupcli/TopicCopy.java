@@ -5,18 +5,17 @@ import io.ringmq.broker.config.RingEndpoint;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.ClusterAccess;
 import io.ringmq.cli.session.Session;
-import io.ringmq.cli.terminal.Losses;
 import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.cli.terminal.ProgressReporter;
 import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.AdminBuilder;
 import io.ringmq.client.admin.AdminException;
-import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.RingSetting;
 import io.ringmq.client.admin.TopicDescription;
@@ -156,7 +155,7 @@ final class TopicCopy {
         return table;
     }
 
-    /** Names the backlogs at risk without a download, as if the topic were all that the rings had. */
+    /** Reports the limits that a copy may reach without a download, as if the topic were all that the rings had. */
     void previewRisk(List<RingPoint> points) {
         CopySize total =
                 new CopySize(points.stream().mapToLong(RingPoint::restoredBytes).sum(), false);
@@ -171,36 +170,36 @@ final class TopicCopy {
         reportRisk(sizes, total);
     }
 
-    /** Names the backlogs that the rings may delete to make room for copies of these sizes. */
+    /** Reports the limits that copies of these sizes may reach. */
     private void reportRisk(Map<String, CopySize> sizes, CopySize total) {
-        Set<String> atRisk = new TreeSet<>();
         sizes.forEach((ring, size) -> {
             Headroom room;
             try (Admin admin = admin(ring)) {
                 room = Headroom.of(admin);
             }
             if (!room.fitsLog(size)) {
-                noteLimit(ring, room.logBytes(), size, "maxLogBytes", "raise that with 'ringmq setting change'");
-                atRisk.add(ring);
+                noteLimit(
+                        ring,
+                        room.logBytes(),
+                        size,
+                        "Above maxLogBytes it deletes the oldest messages that no group needs; raise that with 'ringmq setting change'");
             }
-            // Rings can share a disk, and a node deletes the oldest segments of any of them.
+            // Rings can share a disk.
             if (total.bytes() > room.diskBytes()) {
-                noteLimit(ring, room.diskBytes(), total, "diskSpaceCleanForciblyRatio", "free or enlarge the disks");
-                atRisk.addAll(running);
+                noteLimit(
+                        ring,
+                        room.diskBytes(),
+                        total,
+                        "Above diskSpaceCleanForciblyRatio it gives up what only expired groups need, and then refuses sends; free or enlarge the disks");
             }
         });
-        if (!atRisk.isEmpty()) {
-            try (Admin admin = admin(atRisk.toArray(String[]::new))) {
-                new Losses(BacklogReport.NONE, admin.backlogs().all()).print(session.output());
-            }
-        }
     }
 
-    private void noteLimit(String ring, long roomBytes, CopySize size, String setting, String cure) {
+    private void noteLimit(String ring, long roomBytes, CopySize size, String consequence) {
         session.output()
                 .note(String.format(
-                        "ring %s has room for %,d MiB, and %s. The oldest messages of all topics are deleted above %s; %s",
-                        ring, roomBytes >> 20, size.describe(), setting, cure));
+                        "ring %s has room for %,d MiB, and %s. %s",
+                        ring, roomBytes >> 20, size.describe(), consequence));
     }
 
     private List<Placement> place(List<Source> sources) {
@@ -255,7 +254,14 @@ final class TopicCopy {
 
     /** Reports the messages that were on their way into the topic's queues, or to a group again. They are not copied. */
     private void checkWaiting(OfflineRing ring, Omissions omissions) {
-        long pending = ring.pendingMessages(topic);
+        boolean lacksDelayed = !ring.missing(SystemTopics.SCHEDULE).isEmpty();
+        if (lacksDelayed) {
+            omissions.add(
+                    ring.name(),
+                    "any delayed messages or open transactions of topic " + topic
+                            + ", which cannot be counted without the lost packs");
+        }
+        long pending = lacksDelayed ? 0 : ring.pendingMessages(topic);
         if (pending > 0) {
             omissions.add(
                     ring.name(),
@@ -371,7 +377,7 @@ final class TopicCopy {
                 ProgressReporter progress = session.output().progress()) {
             for (int queueId : state.usedQueues(topic)) {
                 MessageQueue target = new MessageQueue(newTopic, placement.target, placement.firstQueue + queueId);
-                ReadableOffsets source = ReadableOffsets.of(state, topic, queueId);
+                ReadableOffsets source = ring.readable(topic, queueId);
                 // A compacted queue starts over, which gives each key the same last message.
                 long done = compacted ? 0 : copiedBefore(ring, queueId, source, target, existing);
                 resumed += done;
@@ -431,14 +437,13 @@ final class TopicCopy {
     /** Moves the groups to the messages at which they stood, and returns their names. */
     private Set<String> copyOffsets(Admin admin, Placement placement) {
         OfflineRing ring = placement.source.ring;
-        SharedState state = ring.state();
         Set<String> groups = groups(ring);
         for (TopicDescription.QueueRange copy :
                 admin.topics().describe(newTopic).queues()) {
             int queueId = copy.queue() - placement.firstQueue;
             // One offset is enough to make a group start at the first message of the empty queues.
             if (queueId == 0 || (queueId > 0 && queueId < queues(ring) && copy.endOffset() > 0)) {
-                ReadableOffsets source = ReadableOffsets.of(state, topic, queueId);
+                ReadableOffsets source = ring.readable(topic, queueId);
                 for (String group : groups) {
                     long offset = copy.endOffset() - unconsumed(ring, source, group, queueId);
                     reset(admin, ring, group, ResetTarget.offset(placement.target, copy.queue(), offset));

@@ -142,7 +142,14 @@ final class TopicMoment {
         int position = backup.points().firstAfter(deletion.index - 1);
         long logStart = Math.min(
                 backup.logStartAt(deletion.point),
-                backup.logStartAt(backup.points().get(Math.max(0, position - 1))));
+                position > 0
+                        ? backup.logStartAt(backup.points().get(position - 1))
+                        : backup.snapshotsFor(deletion.point)
+                                .findFirst()
+                                .orElseThrow()
+                                .manifest()
+                                .point()
+                                .endOffset());
         List<Plan> plans = backup.plans(deletion.point, logStart)
                 .filter(plan -> plan.snapshot().index() < deletion.index)
                 .toList();

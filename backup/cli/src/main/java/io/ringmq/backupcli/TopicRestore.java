@@ -124,15 +124,15 @@ final class TopicRestore {
         session.output().print(copied, "");
     }
 
-    /** Reports a topic that never had a message. It was probably created in the place of the wanted one. */
+    /** Reports a topic without messages. It was probably purged, or created in the place of the wanted one. */
     private void reportUnused(List<TopicCopy.Source> sources) {
         if (!sources.isEmpty()
-                && sources.stream().allMatch(source -> source.ring().state().usedQueues(topic).length == 0)) {
+                && sources.stream().allMatch(source -> source.ring().isEmpty(topic))) {
             omissions.add(
                     sources.get(0).ring().name(),
                     "any earlier topic " + topic
-                            + ", if there was one. The one that was deleted last had no message in its queues; give"
-                            + " a time before an earlier deletion with --at");
+                            + " and any purged messages. The one that was deleted last had no message in its queues; give"
+                            + " a time before an earlier deletion or purge with --at");
         }
     }
 
@@ -162,10 +162,9 @@ final class TopicRestore {
         RingDownload download = new RingDownload(
                 session, store, point, new InstallDirectory(directory.resolve(point.ring()), point.ring()), omissions);
         OfflineRing ring = download.open(
-                deletion.map(index -> index - 1).orElse(point.point().lastIndex()));
+                deletion.map(index -> index - 1).orElse(point.point().lastIndex()),
+                applied -> deletion.ifPresent(index -> applied.applyUntilDeletion(index, topic)));
         rings.add(ring);
-        deletion.ifPresent(index -> ring.applyUntilDeletion(index, topic));
-        ring.endOfRun();
         if (point.withLogFrom(0).restoredStart() < point.restoredStart()) {
             Optional<RingPoint> longer = LostPacks.longerLog(
                     LostPacks.find(archive.store(), point.ring(), ring.state(), topic::equals, true),
@@ -178,6 +177,10 @@ final class TopicRestore {
                 rings.remove(rings.size() - 1).close();
                 return open(longer.get(), deletion, rings);
             }
+        }
+        if (!point.backup().hasDroppedLog()) {
+            PackGap.describe(ring.missing(topic))
+                    .forEach(text -> omissions.add(point.ring(), text + ", whose packs are lost or damaged"));
         }
         attachArchive(ring);
         return ring;

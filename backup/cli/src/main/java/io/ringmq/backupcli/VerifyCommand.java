@@ -2,11 +2,14 @@ package io.ringmq.backupcli;
 
 import io.ringmq.backup.format.BackupException;
 import io.ringmq.backup.format.RestorePoints;
+import io.ringmq.backup.format.RestorePoints.Plan;
 import io.ringmq.backup.format.SnapshotObject;
 import io.ringmq.backup.restore.BackupReader;
 import io.ringmq.backup.restore.PointSelector;
 import io.ringmq.backup.restore.Verification;
 import io.ringmq.broker.config.BrokerConfig;
+import io.ringmq.broker.state.QueueSpan;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.store.commitlog.FrameInput;
@@ -101,14 +104,15 @@ final class VerifyCommand implements Callable<Integer> {
         List<String> found = new ArrayList<>();
         RestorePoints points = listed;
         while (archive.exists() && !points.points().isEmpty()) {
+            Plan plan = TemporaryState.planOf(points, Objects.requireNonNull(points.at(PointSelector.LATEST)));
             try (TemporaryState last = new TemporaryState(store, points, workDir)) {
                 ArchiveVerification packs;
+                List<String> unpacked;
                 try {
-                    packs = new ArchiveVerification(
-                            archive,
-                            points,
-                            last.load(Objects.requireNonNull(points.at(PointSelector.LATEST))),
-                            session.clock());
+
+                    SharedState state = last.load(plan.point());
+                    unpacked = unpacked(state, plan.snapshot());
+                    packs = new ArchiveVerification(archive, points, state, session.clock());
                     packs.checkSnapshots(store, workDir);
                 } catch (BackupException e) {
                     RestorePoints current = store.list(points.backup());
@@ -122,13 +126,33 @@ final class VerifyCommand implements Callable<Integer> {
                 }
                 RestorePoints intact = verifyObjects(store, points, packs::checkEntry, found);
                 packs.checkLastState();
-                BackupCommand.addPeriods(table, intact, packs::proves);
+                long firstLacking =
+                        unpacked.isEmpty() ? Long.MAX_VALUE : plan.snapshot().index();
+                BackupCommand.addPeriods(
+                        table, intact, point -> packs.proves(point) && point.lastIndex() < firstLacking);
+                found.addAll(unpacked);
                 found.addAll(packs.problems());
                 return found;
             }
         }
         BackupCommand.addPeriods(table, verifyObjects(store, points, entry -> {}, found), point -> true);
         return found;
+    }
+
+    /** Names the messages that a later state keeps from before a snapshot's log, and for which the snapshot has no pack. */
+    private static List<String> unpacked(SharedState state, SnapshotObject snapshot) {
+        List<QueueSpan> spans = PackGap.between(
+                        PackGap.packs(snapshot.manifest().files().stream()),
+                        PackGap.firstPosition(state, snapshot),
+                        snapshot.logStartOffset())
+                .stream()
+                .filter(gap -> snapshot.manifest().movesMessages() && gap.from() < snapshot.logStartOffset())
+                .flatMap(gap ->
+                        state.queues().keptIn(gap.from(), Math.min(gap.to(), snapshot.logStartOffset())).stream())
+                .toList();
+        return PackGap.describe(spans).stream()
+                .map(text -> "the last snapshot of ring " + snapshot.manifest().group() + " has no pack with " + text)
+                .toList();
     }
 
     /** Returns whether a backup now begins with a later snapshot. If the earlier one was damaged, the new listing reports that. */

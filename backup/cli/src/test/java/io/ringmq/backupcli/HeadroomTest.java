@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class HeadroomTest {
-    private static final String AT_RISK = "At risk: 1 message of topic other";
+    private static final String AT_RISK = "Above maxLogBytes it deletes the oldest messages that no group needs";
 
     @Test
-    void aCopyThatMayNotFitNamesTheBacklogsAtRisk(@TempDir Path dir) throws IOException {
+    void aCopyThatMayNotFitNamesTheLimit(@TempDir Path dir) throws IOException {
         try (TestNode node = new TestNode(dir, "n0")) {
             node.setRings("a");
             node.set("segmentBytes=8MiB");
@@ -35,8 +35,7 @@ class HeadroomTest {
                             .compressFrom(1024)
                             .build()) {
                 admin.topics().create("orders", TopicOptions.none().withQueues(1));
-                admin.topics().create("other", TopicOptions.none().withQueues(1));
-                node.send("other", 1, 1);
+
                 for (int i = 0; i < 9; i++) {
                     compressing.send(Message.of("orders", new byte[1 << 20]));
                 }
@@ -51,12 +50,12 @@ class HeadroomTest {
             node.close();
             node.makeDiskTooFull();
             node.start(1);
-            node.backup(restore + "third --dry-run").fails(0, "deleted above diskSpaceCleanForciblyRatio");
+            node.backup(restore + "third --dry-run").fails(0, "Above diskSpaceCleanForciblyRatio it gives up");
         }
     }
 
     private static void assertNoRisk(TestNode.Run run) {
         run.ok();
-        assertFalse(run.err().contains("At risk"), run.err());
+        assertFalse(run.err().contains("has room for"), run.err());
     }
 }

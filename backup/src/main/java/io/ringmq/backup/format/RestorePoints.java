@@ -28,6 +28,7 @@ public final class RestorePoints {
     private final List<Gap> gaps;
     private final History history;
     private final LogRanges ranges = new LogRanges();
+    private boolean hasDroppedLog;
 
     /** A series of restore points with no entry missing between them. */
     public record Period(LogObject first, LogObject last) {}
@@ -42,7 +43,7 @@ public final class RestorePoints {
     /**
      * The objects of one restore.
      *
-     * @param logStartOffset the physical offset from which the log is downloaded
+     * @param logStartOffset the physical offset from which the log has all messages that the point needs beside the snapshot's packs
      * @param log the objects that cover the log from that offset to the point, in order. They
      *     may overlap, and the first may start earlier. The last may end after the point, and the entries after the
      *     point must then be left out
@@ -116,12 +117,20 @@ public final class RestorePoints {
                                 snapshot.settings(),
                                 snapshot.files()))
                         .toList();
-        return new RestorePoints(backup, rest, statedEnd, snapshots.withComplete(later), gaps, history);
+        RestorePoints result = new RestorePoints(backup, rest, statedEnd, snapshots.withComplete(later), gaps, history);
+        result.hasDroppedLog = true;
+        return result;
     }
 
-    /** Returns what can be restored without the log objects and the files of these names. */
+    /** Returns whether this is the result of {@link #withoutLogUpTo}, whose snapshots may lack messages that their ring keeps. */
+    public boolean hasDroppedLog() {
+        return hasDroppedLog;
+    }
+
+    /** Returns what can be restored without the log objects and the files of these names, and with all packs. */
     public RestorePoints without(Set<String> names) {
         List<SnapshotObject> intact = snapshots.complete().stream()
+                .filter(snapshot -> !snapshots.lackingPacks().containsKey(snapshot.name(backup)))
                 .filter(snapshot -> snapshot.files().stream().noneMatch(file -> names.contains(file.name(backup))))
                 .toList();
         return new RestorePoints(
@@ -214,8 +223,20 @@ public final class RestorePoints {
                 .orElse(null);
     }
 
-    /** Returns the physical offset at which the log began at one of the {@link #points}, or a lower one if that is unknown. */
+    /**
+     * Returns the physical offset at which the log began at one of the {@link #points}, or a lower one if that is unknown. It is
+     * a higher one if a snapshot has the needed messages before that in its packs.
+     */
     public long logStartAt(LogObject point) {
+        long packedTo = snapshotsFor(point)
+                .reduce((earlier, later) -> later)
+                .filter(snapshot -> snapshot.manifest().movesMessages())
+                .map(snapshot -> lowestStart(snapshot, point))
+                .orElse(0L);
+        return Math.max(packedTo, leaderStartAt(point));
+    }
+
+    private long leaderStartAt(LogObject point) {
         HistoryObject stated = history.at(point);
         if (stated != null) {
             return stated.logStartOffset();
@@ -273,12 +294,33 @@ public final class RestorePoints {
         Collections.reverse(bestFirst);
         bestFirst.sort(Comparator.comparingLong(snapshot -> Math.max(fromOffset, lowestStart(snapshot, point))));
         return bestFirst.stream().map(snapshot -> {
-            // A restore must apply all entries after the snapshot.
+            // A restore must apply all entries after the snapshot, and keep what has been moved into packs since.
             long start = Math.min(
                     Math.max(fromOffset, lowestStart(snapshot, point)),
-                    snapshot.manifest().point().endOffset());
+                    Math.min(
+                            snapshot.logStartOffset(),
+                            snapshot.manifest().point().endOffset()));
             return new Plan(snapshot, start, cover(start, point.lastIndex()), point);
         });
+    }
+
+    /** Returns the physical offset from which the backup has the log without a hole up to one of the {@link #points}. */
+    public long firstOffset(LogObject point) {
+        return rangeOf(point).startOffset();
+    }
+
+    /** Returns a plan with the log from another offset on, at which an entry or a segment begins. */
+    public Plan from(Plan plan, long startOffset) {
+        return new Plan(plan.snapshot, startOffset, cover(startOffset, plan.point.lastIndex()), plan.point);
+    }
+
+    /** Like {@link #from}, but the plan ends with the first object that reaches an offset. */
+    public Plan between(Plan plan, long startOffset, long endOffset) {
+        LogObject last = cover(startOffset, plan.point.lastIndex()).stream()
+                .filter(object -> object.end().endOffset() >= endOffset)
+                .findFirst()
+                .orElse(plan.point);
+        return new Plan(plan.snapshot, startOffset, cover(startOffset, last.lastIndex()), last);
     }
 
     /** Returns the offset from which the backup has the log, and the snapshot's queue index has its messages. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param timeMs the time of the upload, by the leader's clock
- * @param logStartOffset the start of the leader's log at the time of the upload. Later restore points need the log
- *     from there on. Earlier points may need it from the manifest's start, where the state's queue index begins
+ * @param logStartOffset the start of the leader's log at the upload, while it had no later snapshot. Later restore points need the
+ *     log from there on, because it has the messages that were moved into packs since. Earlier points may need it from the
+ *     manifest's start, where the state's queue index begins
  * @param settings the settings of the leader that a restored node must or should share, such as {@code segmentBytes}.
  *     Those of the newest snapshot apply, because a later entry may have been added to {@code skipEntries}
  * @param files the objects that hold the files of the manifest, in its order
@@ -46,7 +49,7 @@ public record SnapshotObject(
     private static final String FORMAT = "ringmq-backup";
     private static final String VERSION = "1";
     private static final String CHECKSUM = "crc32c ";
-    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 64 << 20;
     private static final Pattern NAME = Pattern.compile(Names.NUMBER + "-" + Names.NUMBER);
     private static final Pattern FILE_NAME = Pattern.compile(Names.NUMBER + "-([0-9a-f]{64})");
 
@@ -56,6 +59,9 @@ public record SnapshotObject(
      * @param index the index of the snapshot that uploaded it. The name of a deleted file is therefore not used again
      */
     public record FileObject(long index, String sha256) {
+        /** Stands for a pack that was damaged on the leader. No object has its name. */
+        public static final FileObject OMITTED = new FileObject(0, "0".repeat(64));
+
         public String name(BackupId backup) {
             return backup.fileDirectory() + Names.number(index) + "-" + sha256;
         }
@@ -74,6 +80,20 @@ public record SnapshotObject(
             throw new IllegalArgumentException(
                     files.size() + " objects for " + manifest.files().size() + " files");
         }
+    }
+
+    /** Returns this snapshot without its packs. */
+    public SnapshotObject withoutPacks() {
+        int[] others = IntStream.range(0, files.size())
+                .filter(i -> !manifest.files().get(i).isPack())
+                .toArray();
+        return withFiles(
+                Arrays.stream(others).mapToObj(manifest.files()::get).toList(),
+                Arrays.stream(others).mapToObj(files::get).toList());
+    }
+
+    SnapshotObject withFiles(List<Manifest.StateFile> stateFiles, List<FileObject> objects) {
+        return new SnapshotObject(manifest.withFiles(stateFiles), timeMs, logStartOffset, settings, objects);
     }
 
     /** Returns the index of the snapshot's last entry. */

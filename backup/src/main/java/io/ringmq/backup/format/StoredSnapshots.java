@@ -3,6 +3,7 @@ package io.ringmq.backup.format;
 import io.ringmq.backup.format.SnapshotObject.FileObject;
 import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.backup.store.ObjectStoreException;
+import io.ringmq.raft.snapshot.Manifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,33 +19,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshots of a backup, checked against the listing of their files.
  *
- * @param complete the snapshots whose files all exist with the right sizes, by index
+ * @param complete the snapshots whose files all exist with the right sizes, by index. Packs that do not are left out of them
  * @param unusable the names of the other snapshots, each with the reason
+ * @param lackingPacks the names of the snapshots from which packs were left out, each with the reason
  * @param coldFiles the files that have a cold storage class
  */
 public record StoredSnapshots(
-        List<SnapshotObject> complete, SortedMap<String, String> unusable, Set<FileObject> coldFiles) {
-
+        List<SnapshotObject> complete,
+        SortedMap<String, String> unusable,
+        SortedMap<String, String> lackingPacks,
+        Set<FileObject> coldFiles) {
     /** Downloads the descriptions and lists the files. */
     public static StoredSnapshots read(ObjectStore store, BackupId backup) throws IOException {
         // A description is uploaded after its files, so it must be listed before them.
         List<ObjectStore.Entry> entries = SnapshotObject.list(store, backup);
-        Map<FileObject, Long> sizes = new HashMap<>();
-        Set<FileObject> cold = new HashSet<>();
-        store.forEach(backup.fileDirectory(), "", entry -> {
-            FileObject file = FileObject.parse(backup, entry.name());
-            if (file != null) {
-                sizes.put(file, entry.sizeBytes());
-                if (entry.cold() && entry.sizeBytes() > 0) {
-                    cold.add(file);
-                }
-            }
-        });
+        FileListing files = new FileListing(backup);
+        store.forEach(backup.fileDirectory(), "", files::add);
         List<SnapshotObject> complete = new ArrayList<>();
         SortedMap<String, String> unusable = new TreeMap<>();
         for (ObjectStore.Entry entry : entries) {
             try {
-                complete.add(requireFiles(backup, SnapshotObject.read(store, backup, entry), sizes));
+                complete.add(files.resolve(SnapshotObject.read(store, backup, entry)));
             } catch (BackupException e) {
                 unusable.put(entry.name(), String.valueOf(e.getMessage()));
             } catch (ObjectStoreException e) {
@@ -56,20 +51,69 @@ public record StoredSnapshots(
                 }
             }
         }
-        return new StoredSnapshots(complete, unusable, cold);
+        return new StoredSnapshots(complete, unusable, files.lackingPacks, files.cold);
     }
 
-    private static SnapshotObject requireFiles(BackupId backup, SnapshotObject snapshot, Map<FileObject, Long> sizes)
-            throws BackupException {
-        for (int i = 0; i < snapshot.files().size(); i++) {
-            FileObject file = snapshot.files().get(i);
-            Long size = sizes.get(file);
-            if (size == null || size != snapshot.manifest().files().get(i).sizeBytes()) {
-                throw new BackupException(snapshot.name(backup) + " cannot be used: its file " + file.name(backup)
-                        + (size == null ? " is missing" : " has the wrong size"));
+    /** The listed files. Snapshots have most of their packs in common, so they share the instances that describe them. */
+    private static final class FileListing {
+        private final BackupId backup;
+        private final Map<FileObject, Listed> byName = new HashMap<>();
+        private final Map<String, Listed> byContent = new HashMap<>();
+        private final Map<Manifest.StateFile, Manifest.StateFile> stateFiles = new HashMap<>();
+        private final Set<FileObject> cold = new HashSet<>();
+        private final SortedMap<String, String> lackingPacks = new TreeMap<>();
+
+        private record Listed(FileObject file, long sizeBytes) {}
+
+        FileListing(BackupId backup) {
+            this.backup = backup;
+        }
+
+        void add(ObjectStore.Entry entry) {
+            FileObject file = FileObject.parse(backup, entry.name());
+            if (file != null) {
+                Listed listed = new Listed(file, entry.sizeBytes());
+                byName.put(file, listed);
+                byContent.put(file.sha256(), listed);
+                if (entry.cold() && entry.sizeBytes() > 0) {
+                    cold.add(file);
+                }
             }
         }
-        return snapshot;
+
+        SnapshotObject resolve(SnapshotObject snapshot) throws BackupException {
+            List<Manifest.StateFile> present = new ArrayList<>();
+            List<FileObject> objects = new ArrayList<>();
+            for (int i = 0; i < snapshot.files().size(); i++) {
+                Manifest.StateFile stateFile = snapshot.manifest().files().get(i);
+                FileObject file = snapshot.files().get(i);
+                Listed listed = byName.get(file);
+                // A lost pack is uploaded again with a later snapshot.
+                listed = stateFile.isPack() && !fits(listed, stateFile) ? byContent.get(file.sha256()) : listed;
+                if (listed != null && fits(listed, stateFile)) {
+                    present.add(stateFiles.computeIfAbsent(stateFile, same -> same));
+                    objects.add(listed.file);
+                } else if (stateFile.isPack()) {
+                    lackingPacks.putIfAbsent(
+                            snapshot.name(backup),
+                            snapshot.name(backup) + " lacks the pack " + stateFile.name() + ": " + whyAbsent(file));
+                } else {
+                    throw new BackupException(snapshot.name(backup) + " cannot be used: " + whyAbsent(file));
+                }
+            }
+            return snapshot.withFiles(present, objects);
+        }
+
+        private static boolean fits(@Nullable Listed listed, Manifest.StateFile file) {
+            return listed != null && listed.sizeBytes == file.sizeBytes();
+        }
+
+        private String whyAbsent(FileObject file) {
+            return file.equals(FileObject.OMITTED)
+                    ? "it was damaged on the leader"
+                    : "its file " + file.name(backup)
+                            + (byName.containsKey(file) ? " has the wrong size" : " is missing");
+        }
     }
 
     /** Returns the snapshots that have not expired since they were read. */
@@ -79,16 +123,19 @@ public record StoredSnapshots(
                 .collect(Collectors.toSet());
         SortedMap<String, String> rest = new TreeMap<>(unusable);
         rest.keySet().retainAll(names);
+        SortedMap<String, String> lacking = new TreeMap<>(lackingPacks);
+        lacking.keySet().retainAll(names);
         return new StoredSnapshots(
                 complete.stream()
                         .filter(snapshot -> names.contains(snapshot.name(backup)))
                         .toList(),
                 rest,
+                lacking,
                 coldFiles);
     }
 
     StoredSnapshots withComplete(List<SnapshotObject> others) {
-        return new StoredSnapshots(others, unusable, coldFiles);
+        return new StoredSnapshots(others, unusable, lackingPacks, coldFiles);
     }
 
     /** Returns the complete snapshot with the highest index, or null. */

@@ -43,13 +43,13 @@ public final class Download {
      * Fills a directory by the first plan whose snapshot is intact, and returns that plan. The caller commits the directory.
      *
      * @param plans at least one plan
-     * @param warnings is told of each damaged snapshot
+     * @param warnings is told of each damaged snapshot, and of each damaged pack, which is left out
      * @throws BackupException if the log or all snapshots are damaged
      */
     public Plan into(InstallDirectory directory, List<Plan> plans, Consumer<String> warnings) throws IOException {
         for (Plan plan : plans) {
             try {
-                copyState(plan.snapshot(), directory);
+                copyState(plan.snapshot(), directory, warnings);
             } catch (DamagedObjectException e) {
                 warnings.accept(e.getMessage() + "; trying an older snapshot");
                 continue;
@@ -65,14 +65,24 @@ public final class Download {
     }
 
     /** Downloads only the files of a snapshot. */
-    public void copyState(SnapshotObject snapshot, InstallDirectory directory) throws IOException {
+    public void copyState(SnapshotObject snapshot, InstallDirectory directory, Consumer<String> warnings)
+            throws IOException {
         directory.begin(snapshot.manifest());
-        for (int file = 0; file < snapshot.files().size(); file++) {
-            boolean resumed = directory.copiedBytes(snapshot.manifest().files().get(file)) > 0;
-            // A power failure may have damaged the part that was here.
-            if (!copyFile(snapshot, file, directory) && !(resumed && copyFile(snapshot, file, directory))) {
-                throw new DamagedObjectException(
-                        snapshot.files().get(file).name(reader.points().backup()), "is damaged", null);
+        for (int number = 0; number < snapshot.files().size(); number++) {
+            Manifest.StateFile file = snapshot.manifest().files().get(number);
+            try {
+                boolean resumed = directory.copiedBytes(file) > 0;
+                // A power failure may have damaged the part that was here.
+                if (!copyFile(snapshot, number, directory) && !(resumed && copyFile(snapshot, number, directory))) {
+                    throw new DamagedObjectException(
+                            snapshot.files().get(number).name(reader.points().backup()), "is damaged", null);
+                }
+            } catch (DamagedObjectException e) {
+                if (!file.isPack()) {
+                    throw e;
+                }
+                directory.discard(file);
+                warnings.accept(e.getMessage() + "; its messages are taken from the log, as far as the backup has it");
             }
         }
     }
@@ -82,6 +92,9 @@ public final class Download {
         Manifest.StateFile file = snapshot.manifest().files().get(number);
         long copied = directory.copiedBytes(file);
         reader.skipped(copied);
+        if (directory.isFinished(file)) {
+            return true;
+        }
         directory.append(file, ByteBuffer.allocate(0));
         reader.readFile(snapshot, number, copied, part -> directory.append(file, part));
         try {
@@ -108,7 +121,7 @@ public final class Download {
     }
 
     /**
-     * Makes a log durably reach from a plan's start to its point.
+     * Makes a log durably reach from a plan's start to its point. It is checked against the snapshot if that ends within it.
      *
      * @param log empty, or the result of an earlier call for the same backup
      * @throws BackupException if an object is damaged or missing
@@ -127,26 +140,67 @@ public final class Download {
         List<LogObject> missing = plan.log().subList(present, plan.log().size());
         reader.skipped(BackupReader.sizeBytes(plan.log()) - BackupReader.sizeBytes(missing));
         try {
-            append(missing, writer);
+            read(missing, writer::append);
         } finally {
             writer.awaitForce();
         }
+        ChainPoint end = plan.point().end();
         if (!writer.started) {
-            log.reset(new ChainPoint(snapshot.index(), snapshot.term(), snapshot.headerCrc(), startOffset));
+            log.reset(new ChainPoint(end.index(), end.term(), end.headerCrc(), startOffset));
         }
         log.force();
-        if (!has(log, snapshot) || !has(log, plan.point().end())) {
-            throw new BackupException("the log in " + reader.points().backup().directory() + " does not match "
-                    + plan.snapshot().name(reader.points().backup()) + "; they belong to different histories");
+        boolean reachesSnapshot = snapshot.endOffset() >= startOffset && snapshot.index() <= end.index();
+        if ((reachesSnapshot && !has(log, snapshot)) || !has(log, end)) {
+            throw otherHistory(plan);
         }
     }
 
-    private void append(List<LogObject> objects, LogWriter writer) throws IOException {
+    private BackupException otherHistory(Plan plan) {
+        return new BackupException("the log in " + reader.points().backup().directory() + " does not match "
+                + plan.snapshot().name(reader.points().backup()) + "; they belong to different histories");
+    }
+
+    /**
+     * Passes the entries after a plan's snapshot to a sink without storing them, up to a position in the log.
+     *
+     * @throws BackupException if an object is damaged or missing
+     */
+    public void replay(Plan plan, ChainPoint last, BackupReader.Sink<VerifiedFrame> sink) throws IOException {
+        ChainPoint[] reached = {plan.snapshot().manifest().point()};
+        if (reached[0].index() > last.index()) {
+            return;
+        }
+        List<LogObject> objects = reached[0].index() == last.index()
+                ? List.of()
+                : reader.points()
+                        .between(plan, reached[0].endOffset(), last.endOffset())
+                        .log();
+        read(objects, (object, frames) -> {
+            for (VerifiedFrame frame : frames) {
+                if (frame.entry().index() > reached[0].index() && frame.entry().index() <= last.index()) {
+                    if (!isSameEntry(frame.link().previous(), reached[0])) {
+                        throw otherHistory(plan);
+                    }
+                    sink.accept(frame);
+                    reached[0] = frame.link().end();
+                }
+            }
+        });
+        if (!isSameEntry(reached[0], last)) {
+            throw otherHistory(plan);
+        }
+    }
+
+    private interface FrameSink {
+        void accept(LogObject object, List<VerifiedFrame> frames) throws IOException;
+    }
+
+    private void read(List<LogObject> objects, FrameSink sink) throws IOException {
         try (BackupReader.LogObjects source = reader.open(objects)) {
             for (int i = 0; i < objects.size(); i++) {
                 LogObject object = objects.get(i);
                 try {
-                    source.read(i, frames -> writer.append(object, frames));
+                    source.read(i, frames -> sink.accept(object, frames));
                 } catch (DamagedObjectException e) {
                     throw new BackupException(
                             e.getMessage() + Remedies.forLost(reader.points(), object.afterIndex(), object.lastIndex()),

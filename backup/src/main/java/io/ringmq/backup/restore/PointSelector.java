@@ -209,6 +209,7 @@ public final class PointSelector {
                     + " more places");
         }
         problems.addAll(points.snapshots().unusable().values());
+        problems.addAll(points.snapshots().lackingPacks().values());
         problems.addAll(points.history().problems());
         if (points.isEndDamaged()) {
             problems.add(LogEnd.name(points.backup())

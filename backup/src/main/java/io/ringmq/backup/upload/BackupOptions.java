@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record BackupOptions(
         long intervalMs, long windowMs, Map<String, String> settings, long maxLogBytes, NodeRings rings) {
-    private static final int SNAPSHOTS_PER_WINDOW = 12;
+    static final int SNAPSHOTS_PER_WINDOW = 12;
 
     /** Creates the options of a ring that knows nothing of its node. */
     public BackupOptions(long intervalMs, long windowMs, Map<String, String> settings) {
@@ -26,7 +26,7 @@ public record BackupOptions(
         return new RingMetadata(retired, rings.names(), idleIntervalMs(), windowMs, maxLogBytes);
     }
 
-    /** Returns the minimum time between two snapshots. It bounds their number, and the log that a restore applies. */
+    /** Returns the time between the snapshots that stay for the window. It bounds their number, and the log that a restore applies. */
     long snapshotIntervalMs() {
         return windowMs / SNAPSHOTS_PER_WINDOW;
     }
@@ -41,9 +41,14 @@ public record BackupOptions(
         return 6 * intervalMs;
     }
 
-    /** Returns the time between two objects of an idle ring. */
+    /** Returns the time between two objects of an idle ring, and the least between two snapshots of a ring that writes much. */
     long idleIntervalMs() {
         return 12 * intervalMs;
+    }
+
+    /** Returns how long a snapshot waits for the repair of a damaged pack, before it is uploaded without it. */
+    long repairWaitMs() {
+        return 4 * pollIntervalMs();
     }
 
     /** Returns the time without a new object after which a follower reports a problem. */

@@ -218,7 +218,7 @@ public final class RingBackup implements AutoCloseable {
         BackupStatus status(long pendingBytes) {
             boolean leads = source.leadingTerm() != 0;
             boolean restorable = isRestorable();
-            String problem = Stream.of(logTask.problem(), upkeepTask.problem(), log.warning())
+            String problem = Stream.of(logTask.problem(), upkeepTask.problem(), log.warning(), upkeep.warning())
                     .filter(Objects::nonNull)
                     .findFirst()
                     .orElse(null);

@@ -11,65 +11,112 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Uploads one snapshot: the files that the backup lacks, and then the description. */
+/** Uploads snapshots: the files that the backup lacks, and then the description. Not thread-safe. */
 final class SnapshotUploader {
     private final Destination destination;
-    private final SnapshotLease lease;
+    private final LongSupplier uptimeMs;
 
-    /** The files in the store that no sweep deletes, by their SHA-256. */
-    private final Map<String, Stored> reusable = new HashMap<>();
+    /** The SHA-256 of the packs in the backup's newest snapshot and in the current one, so that they are not read again. */
+    private final Map<Manifest.StateFile, String> digests = new HashMap<>();
 
-    private record Stored(FileObject file, long sizeBytes) {}
+    /** When the damaged packs of the current snapshot were first found. */
+    private final Map<Manifest.StateFile, Long> damagedSinceMs = new HashMap<>();
 
-    SnapshotUploader(Destination destination, SnapshotLease lease) {
+    /** The SHA-256 and the size of a file. */
+    private record Digest(String sha256, long sizeBytes) {}
+
+    SnapshotUploader(Destination destination, LongSupplier uptimeMs) {
         this.destination = destination;
-        this.lease = lease;
+        this.uptimeMs = uptimeMs;
     }
 
     /**
-     * Uploads the snapshot. It reuses the files of the backup's newest snapshot, and those of unfinished later ones.
+     * Uploads a snapshot. It reuses the files of the backup's newest snapshot, and those of unfinished later ones.
      *
      * @param newest the backup's newest complete snapshot, or null
+     * @throws BackupException also while a damaged pack may still be repaired
      */
-    SnapshotObject upload(@Nullable SnapshotObject newest, long logStartOffset, long timeMs) throws IOException {
+    SnapshotObject upload(SnapshotLease lease, @Nullable SnapshotObject newest, long logStartOffset, long timeMs)
+            throws IOException {
+        Map<Digest, FileObject> reusable = listReusable(newest);
+        for (int i = 0; newest != null && i < newest.files().size(); i++) {
+            Manifest.StateFile file = newest.manifest().files().get(i);
+            if (file.isPack() && !newest.files().get(i).equals(FileObject.OMITTED)) {
+                digests.put(file, newest.files().get(i).sha256());
+            }
+        }
+        Set<Manifest.StateFile> current = Set.copyOf(lease.manifest().files());
+        digests.keySet().retainAll(current);
+        damagedSinceMs.keySet().retainAll(current);
+        List<FileObject> files = new ArrayList<>();
+        for (Manifest.StateFile file : lease.manifest().files()) {
+            destination.requireLeader();
+            files.add(file.isPack() ? uploadPack(lease, file, reusable) : upload(lease, file, reusable));
+        }
+        int omitted = files.indexOf(FileObject.OMITTED);
+        if (omitted >= 0
+                && uptimeMs.getAsLong() - Collections.min(damagedSinceMs.values())
+                        < destination.options().repairWaitMs()) {
+            throw new BackupException("the snapshot waits for the repair of this node's pack "
+                    + lease.manifest().files().get(omitted).name() + "; check the disk");
+        }
+        SnapshotObject snapshot = new SnapshotObject(
+                lease.manifest(), timeMs, logStartOffset, destination.options().settings(), files);
+        destination.store().put(snapshot.name(destination.id()), Content.of(snapshot.encode()));
+        return snapshot;
+    }
+
+    /** Returns the files in the store that no sweep deletes. */
+    private Map<Digest, FileObject> listReusable(@Nullable SnapshotObject newest) throws IOException {
         BackupId id = destination.id();
         Set<FileObject> shared = newest == null ? Set.of() : Set.copyOf(newest.files());
+        Map<Digest, FileObject> reusable = new HashMap<>();
         destination.store().forEach(id.fileDirectory(), "", entry -> {
             FileObject file = FileObject.parse(id, entry.name());
             if (file != null
                     && !entry.cold()
                     && (newest == null || file.index() >= newest.index() || shared.contains(file))) {
-                reusable.put(file.sha256(), new Stored(file, entry.sizeBytes()));
+                reusable.put(new Digest(file.sha256(), entry.sizeBytes()), file);
             }
         });
-        List<FileObject> files = new ArrayList<>();
-        for (Manifest.StateFile file : lease.manifest().files()) {
-            files.add(upload(file));
-        }
-        SnapshotObject snapshot = new SnapshotObject(
-                lease.manifest(), timeMs, logStartOffset, destination.options().settings(), files);
-        destination.store().put(snapshot.name(id), Content.of(snapshot.encode()));
-        return snapshot;
+        return reusable;
     }
 
-    private FileObject upload(Manifest.StateFile file) throws IOException {
-        destination.requireLeader();
-        Content content = new FileContent(lease, file);
-        String sha256 = HexFormat.of().formatHex(content.digest("SHA-256"));
-        Stored stored = reusable.get(sha256);
-        if (stored != null && stored.sizeBytes == file.sizeBytes()) {
-            return stored.file;
+    private FileObject uploadPack(SnapshotLease lease, Manifest.StateFile pack, Map<Digest, FileObject> reusable)
+            throws IOException {
+        try {
+            FileObject object = upload(lease, pack, reusable);
+            digests.put(pack, object.sha256());
+            return object;
+        } catch (IOException e) {
+            if (lease.verifyPack(pack)) {
+                throw e;
+            }
+            damagedSinceMs.putIfAbsent(pack, uptimeMs.getAsLong());
+            return FileObject.OMITTED;
         }
-        FileObject object = new FileObject(lease.manifest().index(), sha256);
-        destination.store().put(object.name(destination.id()), content);
+    }
+
+    private FileObject upload(SnapshotLease lease, Manifest.StateFile file, Map<Digest, FileObject> reusable)
+            throws IOException {
+        Content content = new FileContent(lease, file);
+        String known = digests.get(file);
+        String sha256 = known == null ? HexFormat.of().formatHex(content.digest("SHA-256")) : known;
+        FileObject object = reusable.get(new Digest(sha256, file.sizeBytes()));
+        if (object == null) {
+            object = new FileObject(lease.manifest().index(), sha256);
+            destination.store().put(object.name(destination.id()), content);
+        }
         return object;
     }
 
@@ -92,7 +139,7 @@ final class SnapshotUploader {
                     crc.update(part);
                     offset += part.length;
                     if (offset == file.sizeBytes() && (int) crc.getValue() != file.crc()) {
-                        boolean unused = lease.verify();
+                        boolean unused = file.isPack() || lease.verify();
                         throw new BackupException(
                                 "the file " + file.name() + " of this node's snapshot is damaged; check the disk");
                     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes what no restore point within the window needs, and merges the small log objects before the window. An object
+ * Deletes what no restore point within the window needs, thins out the snapshots, and merges the small log objects before the window. An object
  * is before the window only if the clocks of the store and of the nodes agree, so one wrong clock deletes nothing early.
  *
  * <p>The <em>base</em> is the newest snapshot that was uploaded before the last point before the window. That point stays, because
@@ -32,6 +32,9 @@ final class Sweep {
 
     static final int MIN_MERGED = 100;
     private static final int MAX_MERGED = 1000;
+
+    /** The last snapshots are not thinned out, because the newest may have no restore point yet. */
+    private static final int RECENT_SNAPSHOTS = 2;
 
     private final Destination destination;
     private final ObjectStore store;
@@ -74,9 +77,11 @@ final class Sweep {
                 delete(entry.name());
             }
         }
-        List<SnapshotObject> kept = snapshots.complete().stream()
-                .filter(snapshot -> snapshot.name(id).compareTo(firstKept) >= 0)
-                .toList();
+        List<SnapshotObject> kept = thin(
+                snapshots.complete().stream()
+                        .filter(snapshot -> snapshot.name(id).compareTo(firstKept) >= 0)
+                        .toList(),
+                snapshots.lackingPacks().keySet());
         // A description that cannot be read may be of a later release, and may need any file.
         if (base != null && snapshots.unusable().tailMap(firstKept).isEmpty()) {
             deleteFiles(kept, base.index());
@@ -94,6 +99,35 @@ final class Sweep {
         }
         deleteHistory(history);
         return kept;
+    }
+
+    /**
+     * Deletes the descriptions between two others that are at most one interval apart, and returns the rest. The earlier of
+     * the two then serves their restore points. Their files stay for the window, because a restore may be reading them.
+     */
+    private List<SnapshotObject> thin(List<SnapshotObject> all, Set<String> lackingPacks) throws IOException {
+        List<SnapshotObject> kept = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            SnapshotObject snapshot = all.get(i);
+            SnapshotObject before = kept.isEmpty() ? snapshot : kept.get(kept.size() - 1);
+            if (i > 0
+                    && i < all.size() - RECENT_SNAPSHOTS
+                    && Math.abs(all.get(i + 1).timeMs() - before.timeMs())
+                            <= destination.options().snapshotIntervalMs()
+                    && (!lackingPacks.contains(before.name(id)) || lackingPacks.contains(snapshot.name(id)))
+                    && replaces(before, snapshot)) {
+                delete(snapshot.name(id));
+            } else {
+                kept.add(snapshot);
+            }
+        }
+        return kept;
+    }
+
+    private boolean replaces(SnapshotObject earlier, SnapshotObject later) {
+        return later.manifest().movesMessages()
+                && earlier.logStartOffset() <= later.logStartOffset()
+                && listing.ranges().stream().anyMatch(range -> range.supports(earlier) && range.supports(later));
     }
 
     private void findWindowStart() throws IOException {

@@ -30,6 +30,7 @@ final class Upkeep {
     private final Destination destination;
     private final BackupSource source;
     private final LogUploader log;
+    private final SnapshotUploader uploader;
     private final Clock clock;
     private final LongSupplier uptimeMs;
     private volatile List<SnapshotObject> snapshots = List.of();
@@ -37,11 +38,19 @@ final class Upkeep {
     private @Nullable IOException sweepFailure;
     private long surveyedTerm = -1;
     private long surveyedAtMs;
+    private int uploadsSinceSurvey;
+
+    /** Whether the last survey has found that the newest snapshot lacks packs. */
+    private boolean lacksPacks;
+
+    /** A pack that the last upload has left out, because it is damaged. */
+    private volatile Manifest.@Nullable StateFile omitted;
 
     Upkeep(Destination destination, LogUploader log, Clock clock, LongSupplier uptimeMs) {
         this.destination = destination;
         this.source = destination.source();
         this.log = log;
+        uploader = new SnapshotUploader(destination, uptimeMs);
         this.clock = clock;
         this.uptimeMs = uptimeMs;
     }
@@ -54,6 +63,16 @@ final class Upkeep {
                         .anyMatch(snapshot -> range.supports(snapshot) && snapshot.index() <= progress.pointIndex());
     }
 
+    /** Returns a failure that does not stop the uploads, or null. Thread-safe. */
+    @Nullable
+    String warning() {
+        Manifest.StateFile pack = omitted;
+        return pack == null || destination.leadingTerm() == 0
+                ? null
+                : "the newest snapshot lacks the messages of the pack " + pack.name()
+                        + ", which is damaged on this node and could not be repaired";
+    }
+
     /** Does what is due. */
     void run() throws IOException {
         boolean isCurrent = log.isCurrent();
@@ -63,6 +82,7 @@ final class Upkeep {
         // A leader changes nothing before it has found that the backup has its history.
         if (range != null && progress.term() == term && isCurrent && !isTaking()) {
             if (term != surveyedTerm
+                    || uploadsSinceSurvey >= BackupOptions.SNAPSHOTS_PER_WINDOW
                     || uptimeMs.getAsLong() - surveyedAtMs
                             >= destination.options().surveyIntervalMs()) {
                 survey(term);
@@ -94,6 +114,9 @@ final class Upkeep {
     private void survey(long term) throws IOException {
         StoredSnapshots stored = StoredSnapshots.read(destination.store(), destination.id());
         snapshots = stored.complete();
+        SnapshotObject newest = stored.newest();
+        lacksPacks = newest != null && stored.lackingPacks().containsKey(newest.name(destination.id()));
+        omitted = lacksPacks ? omitted : null;
         LogListing listing = list();
         sweepFailure = null;
         if (term != 0) {
@@ -102,6 +125,7 @@ final class Upkeep {
             sweep(stored, listing);
         }
         log.replaceListing(listing);
+        uploadsSinceSurvey = 0;
         surveyedTerm = term;
         surveyedAtMs = uptimeMs.getAsLong();
     }
@@ -148,46 +172,60 @@ final class Upkeep {
     private boolean wantsSnapshot(Range range) {
         SnapshotObject newest = newest();
         if (newest == null
+                || lacksPacks
                 || newest.logStartOffset() < range.startOffset()
-                || newest.logStartOffset() > source.log().startOffset()
+                || (newest.logStartOffset() > source.log().startOffset()
+                        && !newest.manifest().movesMessages())
                 || !newest.settings().equals(destination.options().settings())) {
             return true;
         }
         // The replica takes snapshots by itself. Extra ones would shorten the log that a lagging follower needs.
         Manifest local = source.snapshots().newest();
-        return local != null
-                && local.index() > newest.index()
-                && Math.abs(clock.millis() - newest.timeMs())
-                        >= destination.options().snapshotIntervalMs();
+        if (local == null || local.index() <= newest.index()) {
+            return false;
+        }
+        long ageMs = Math.abs(clock.millis() - newest.timeMs());
+        return ageMs >= destination.options().snapshotIntervalMs()
+                || (omitted != null && !local.files().contains(omitted))
+                || (ageMs >= destination.options().idleIntervalMs() && hasReleasedMuch(newest, local));
+    }
+
+    /** Returns whether a restore would read more released log than the ring is large. That also bounds the uploads of states by those of the log. */
+    private boolean hasReleasedMuch(SnapshotObject newest, Manifest local) {
+        long start = source.log().startOffset();
+        return local.movesMessages()
+                && start - newest.logStartOffset() >= source.log().endOffset() - start + local.stateBytes();
     }
 
     private void uploadOrTakeSnapshot() throws IOException {
         SnapshotObject newest = newest();
+        LogListing listing = list();
+        fill(listing, true);
+        // Read the start first. A later snapshot has the packs of everything before it.
+        long logStartOffset = source.log().startOffset();
         try (SnapshotLease lease = source.snapshots().lease()) {
-            if (lease == null || (newest != null && lease.manifest().index() < newest.index())) {
+            // A restore must apply all entries after the snapshot.
+            if (lease == null
+                    || (newest != null && lease.manifest().index() < newest.index())
+                    || logStartOffset > lease.manifest().point().endOffset()) {
                 taking = source.snapshots().take();
             } else {
-                upload(lease, newest);
+                upload(lease, newest, logStartOffset);
+                log.replaceListing(listing);
             }
         }
     }
 
-    private void upload(SnapshotLease lease, @Nullable SnapshotObject newest) throws IOException {
-        LogListing listing = list();
-        fill(listing, true);
-        // Retention may have moved the start since, but the log before it is then not needed.
-        long logStartOffset = source.log().startOffset();
-        if (logStartOffset > lease.manifest().point().endOffset()) {
-            // A restore must apply all entries after the snapshot.
-            taking = source.snapshots().take();
-            return;
-        }
+    private void upload(SnapshotLease lease, @Nullable SnapshotObject newest, long logStartOffset) throws IOException {
         // Of two descriptions with one index, the later must sort last.
         long timeMs = newest != null && newest.index() == lease.manifest().index()
                 ? Math.max(clock.millis(), newest.timeMs() + 1)
                 : clock.millis();
-        SnapshotObject snapshot = new SnapshotUploader(destination, lease).upload(newest, logStartOffset, timeMs);
-        log.replaceListing(listing);
+        SnapshotObject snapshot = uploader.upload(lease, newest, logStartOffset, timeMs);
+        int damaged = snapshot.files().indexOf(SnapshotObject.FileObject.OMITTED);
+        omitted = damaged < 0 ? null : snapshot.manifest().files().get(damaged);
+        lacksPacks = false;
+        uploadsSinceSurvey++;
         snapshots = Stream.concat(snapshots.stream(), Stream.of(snapshot)).toList();
         LOG.info(
                 "ring {}: uploaded the snapshot at index {}, with {} bytes of state",

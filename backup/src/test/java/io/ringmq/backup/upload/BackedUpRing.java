@@ -29,11 +29,14 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class BackedUpRing {
     static final Faults NO_FAULTS = (call, name, effect) -> {};
 
     long nowMs = 1_000_000_000;
+    long windowMs = WINDOW_MS;
     long storeClockErrorMs;
     final MemoryObjectStore store;
     final List<Member> members = new ArrayList<>();
@@ -117,7 +121,9 @@ final class BackedUpRing {
         assertEquals(committedAtMs.stream().filter(ms -> ms <= point.timeMs()).count(), point.lastIndex());
         for (int i = 0; i < plan.snapshot().files().size(); i++) {
             assertArrayEquals(
-                    stateFile(plan.snapshot().index(), i),
+                    stateFile(
+                            plan.snapshot().index(),
+                            plan.snapshot().manifest().files().get(i).name()),
                     store.get(plan.snapshot().files().get(i).name(id), 0, 1 << 20));
         }
         assertTrue(plan.log().get(0).startOffset() <= plan.logStartOffset());
@@ -142,9 +148,9 @@ final class BackedUpRing {
         assertTrue(leader().backup.status().restorable());
     }
 
-    /** The first file of a state never changes, and the second changes with each entry. */
-    private static byte[] stateFile(long index, int number) {
-        return (number == 0 ? "constant" : "state " + index).getBytes(UTF_8);
+    /** The file "1" changes with each entry, and the others never do. */
+    private static byte[] stateFile(long index, String name) {
+        return (name.equals("1") ? "state " + index : "constant " + name).getBytes(UTF_8);
     }
 
     /** A replica. */
@@ -159,6 +165,11 @@ final class BackedUpRing {
         long leadingTerm;
         boolean snapshotIsDamaged;
         int leases;
+        int level = 1;
+        final List<String> packs = new ArrayList<>();
+        final Set<String> damagedPacks = new HashSet<>();
+        final Set<String> reportedPacks = new HashSet<>();
+        final Set<String> packsRead = new HashSet<>();
         RingBackup backup = open();
         private @Nullable Manifest newest;
 
@@ -184,7 +195,7 @@ final class BackedUpRing {
             return new RingBackup(
                     store.through((call, name, effect) -> faults.before(call, name, effect)),
                     this,
-                    new BackupOptions(INTERVAL_MS, WINDOW_MS, settings, Long.MAX_VALUE, rings),
+                    new BackupOptions(INTERVAL_MS, windowMs, settings, Long.MAX_VALUE, rings),
                     Runnable::run,
                     clock,
                     () -> nowMs);
@@ -244,10 +255,11 @@ final class BackedUpRing {
         public CompletableFuture<Long> take() {
             long index = log.lastIndex();
             List<Manifest.StateFile> files = new ArrayList<>();
-            for (int i = 0; i < 2; i++) {
+            for (String name :
+                    Stream.concat(Stream.of("0", "1"), packs.stream()).toList()) {
                 CRC32C crc = new CRC32C();
-                crc.update(stateFile(index, i));
-                files.add(new Manifest.StateFile("" + i, stateFile(index, i).length, (int) crc.getValue()));
+                crc.update(stateFile(index, name));
+                files.add(new Manifest.StateFile(name, stateFile(index, name).length, (int) crc.getValue()));
             }
             newest = new Manifest(
                     id.ring(),
@@ -255,7 +267,8 @@ final class BackedUpRing {
                     index,
                     log.startOffset(),
                     new Manifest.Members(List.of("n0:1"), List.of(), List.of(), List.of()),
-                    files);
+                    files,
+                    level);
             snapshotIsDamaged = false;
             return CompletableFuture.completedFuture(index);
         }
@@ -290,8 +303,11 @@ final class BackedUpRing {
 
             @Override
             public byte[] read(Manifest.StateFile file, long offset, int maxBytes) {
-                byte[] bytes = stateFile(manifest.index(), Integer.parseInt(file.name()));
-                bytes[0] ^= (byte) (snapshotIsDamaged ? 1 : 0);
+                byte[] bytes = stateFile(manifest.index(), file.name());
+                bytes[0] ^= (byte) (snapshotIsDamaged || damagedPacks.contains(file.name()) ? 1 : 0);
+                if (file.name().endsWith(".pack")) {
+                    packsRead.add(file.name());
+                }
                 return Arrays.copyOfRange(bytes, (int) offset, bytes.length);
             }
 
@@ -299,6 +315,14 @@ final class BackedUpRing {
             public boolean verify() {
                 newest = snapshotIsDamaged ? null : newest;
                 return !snapshotIsDamaged;
+            }
+
+            @Override
+            public boolean verifyPack(Manifest.StateFile pack) {
+                if (damagedPacks.contains(pack.name())) {
+                    reportedPacks.add(pack.name());
+                }
+                return !damagedPacks.contains(pack.name());
             }
 
             @Override
