@@ -1,5 +1,6 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.remoting.body.StorageBody.Forecast;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
@@ -243,7 +244,10 @@ public final class RetentionFeature implements Feature {
         Map<String, String> texts = new TreeMap<>();
         for (TopicStorage topic :
                 deciding.watermark() == Watermark.FULL ? trimming.survey().topics() : List.<TopicStorage>of()) {
-            if (topic.heldBytes() > deciding.roomBytes() && !topic.holders().isEmpty()) {
+            // A consumer must be able to store its retries.
+            if (topic.heldBytes() > deciding.roomBytes()
+                    && !topic.holders().isEmpty()
+                    && !TopicNames.isRetry(topic.topic())) {
                 Holder holder = topic.holders().get(0);
                 texts.put(
                         topic.topic(),
@@ -292,8 +296,7 @@ public final class RetentionFeature implements Feature {
      */
     public void requireSpace(TopicConfig topic, long bytes) {
         String text = refused.get(topic.name());
-        // A consumer must be able to store its retries.
-        if (text != null && !TopicNames.isRetry(topic.name())) {
+        if (text != null) {
             throw new RefusedException(Refusal.Reason.OVER_BUDGET, text);
         }
         if (sizeLimits.admit(topic, bytes)) {

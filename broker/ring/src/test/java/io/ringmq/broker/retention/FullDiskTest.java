@@ -73,6 +73,17 @@ class FullDiskTest {
     }
 
     @Test
+    void aRetryTopicIsNeitherRefusedNorReportedAsRefused() {
+        site.ring.createTopic("%RETRY%billing", 1);
+        site.send("%RETRY%billing", 3_000);
+        site.foreignBytes = 35 * FillingRing.MIB;
+        site.settle();
+
+        site.send("%RETRY%billing", 1);
+        assertNull(site.storage("%RETRY%billing").topics().get(0).refusal());
+    }
+
+    @Test
     void anExpiredGroupLosesItsBacklogOnlyOnANearlyFullDiskAndTheRingRecordsIt() {
         site.group("gone").commit("orders", 0, 0);
         site.set("groupExpirySec=80");
