@@ -8,6 +8,9 @@ tests:
       - {series: 'ringmq_raft_elections_total{reason="transfer"}', values: '0+1x20'}
       - {series: 'ringmq_raft_follower_lag_seconds', values: '29x20'}
       - {series: 'ringmq_consumer_lag_seconds', values: '299x20'}
+      - {series: 'ringmq_topic_refused', values: '0x16 1x3'}
+      - {series: 'ringmq_store_packs_failing', values: '0x16 1x3'}
+      - {series: 'ringmq_undismissed_lost_messages', values: '7x15 0x4'}
       - {series: 'ringmq_backup_age_seconds', values: '899x20'}
       - {series: 'ringmq_backup_restorable', values: '0x11 1x8'}
       - {series: 'ringmq_backup_failing', values: '0x16 1x3'}
@@ -31,6 +34,9 @@ tests:
       - {series: 'ringmq_raft_elections_total{reason="transfer"}', values: '0+1x20'}
       - {series: 'ringmq_raft_follower_lag_seconds', values: '31x20'}
       - {series: 'ringmq_consumer_lag_seconds', values: '301x20'}
+      - {series: 'ringmq_topic_refused', values: '0x14 1x5'}
+      - {series: 'ringmq_store_packs_failing', values: '0x14 1x5'}
+      - {series: 'ringmq_undismissed_lost_messages', values: '1x20'}
       - {series: 'ringmq_backup_age_seconds', values: '901x20'}
       - {series: 'ringmq_backup_failing', values: '0x14 1x5'}
       - {series: 'ringmq_insecure', values: '1x20'}
@@ -51,6 +57,9 @@ tests:
           - {labels: '{alertname="RingMQSlowQuorum"}', value: 1}
           - {labels: '{alertname="RingMQFollowerBehind"}', value: 1}
           - {labels: '{alertname="RingMQConsumerLag"}', value: 1}
+          - {labels: '{alertname="RingMQTopicRefused"}', value: 1}
+          - {labels: '{alertname="RingMQPacksFailing"}', value: 1}
+          - {labels: '{alertname="RingMQMessagesLost"}', value: 1}
           - {labels: '{alertname="RingMQBackupBehind"}', value: 1}
           - {labels: '{alertname="RingMQBackupFailing"}', value: 1}
           - {labels: '{alertname="RingMQInsecure"}', value: 1}
@@ -102,6 +111,17 @@ tests:
       - expr: ALERTS
         eval_time: 16m
         exp_samples: []
+  - name: the disks are full within four days, unless the growth was a burst
+    interval: 1m
+    input_series:
+      - {series: 'ringmq_disk_full_in_seconds{topic="soon",member="n0"}', values: '345000x9 stale'}
+      - {series: 'ringmq_disk_full_in_seconds{topic="soon",member="n1"}', values: '_x11 345000x30'}
+      - {series: 'ringmq_disk_full_in_seconds{topic="later"}', values: '346000x40'}
+      - {series: 'ringmq_disk_full_in_seconds{topic="burst"}', values: '_x15 600x20 stale'}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="RingMQDiskFullSoon",topic="soon"}', value: 1}]
   - name: rules with a range, when scrapes fall between the evaluations
     interval: 30s
     input_series:

@@ -78,7 +78,40 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.member }} is over 80 % full."
-          description: Add space or lower fileReservedTime. By default even unread messages are deleted from 85 %.
+          description: Needed messages or other files fill it, and ringmq doctor tells which. By default the largest topics are refused from 90 %.
+
+      # Only leaders report the next three, so a scrape can miss them when the leader changes.
+      - alert: RingMQDiskFullSoon
+        expr: min by (cluster, node_id, topic, consumer_group, holder) (last_over_time(ringmq_disk_full_in_seconds[3m])) < 4 * 86400
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disks of {{ $labels.node_id }} are full in {{ $value | humanizeDuration }}: {{ $labels.topic }} grows for {{ $labels.consumer_group }} ({{ $labels.holder }})."
+          description: Let the group catch up, delete it if it is abandoned, or enlarge the disks. ringmq doctor gives the cure.
+
+      - alert: RingMQTopicRefused
+        expr: max by (cluster, node_id, topic) (last_over_time(ringmq_topic_refused[3m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Ring {{ $labels.node_id }} refuses sends to {{ $labels.topic }}."
+          description: The disks are full, or the topic is at its size limit. ringmq doctor names the group that holds its messages, and the cure.
+
+      - alert: RingMQMessagesLost
+        expr: max by (cluster, node_id, topic, consumer_group) (last_over_time(ringmq_undismissed_lost_messages[3m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Group {{ $labels.consumer_group }} has lost {{ $value }} messages of {{ $labels.topic }}."
+          description: ringmq doctor gives the time and the reason. This alert ends after ringmq loss dismiss.
+
+      - alert: RingMQPacksFailing
+        expr: ringmq_store_packs_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} cannot write or repair a pack of {{ $labels.node_id }}."
+          description: ringmq admin status gives the cause. Meanwhile the node may not free its disk, or cannot deliver some messages.
 
       - alert: RingMQWritesRefused
         expr: ringmq_store_writes_refused == 1
@@ -135,7 +168,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumer_group }} is over five minutes behind in {{ $labels.topic }}."
-          description: Start or add consumers, or check for a stalled one. Delete the group if it is not used any more.
+          description: Start or add consumers, or check for a stalled one. The backlog stays on the disks, so delete the group if it is not used any more.
 
       - alert: RingMQDeadLetters
         expr: sum by (cluster, node_id) (rocketmq_send_to_dlq_messages_total) > min_over_time(sum by (cluster, node_id) (rocketmq_send_to_dlq_messages_total)[30m:])

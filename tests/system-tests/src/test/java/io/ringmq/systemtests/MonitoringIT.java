@@ -1,5 +1,6 @@
 package io.ringmq.systemtests;
 
+import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,8 @@ import io.ringmq.cluster.process.Signal;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.header.StorageHeaders;
+import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -108,6 +111,7 @@ class MonitoringIT {
             scenario.allIsHealthy();
             scenario.aClientDoesNotSign();
             scenario.consumersFail();
+            scenario.aStoppedGroupFillsATopicAndLosesIt();
             further.take(scenario, disk);
         } finally {
             Prometheus.run("umount", "-l", disk.toString());
@@ -156,6 +160,7 @@ class MonitoringIT {
         private final LocalCluster cluster;
         private final ClusterSpec spec;
         private final Prometheus prometheus;
+        private final Random random = new Random(1);
         private final Set<String> fired = new TreeSet<>();
 
         Scenario(LocalCluster cluster) throws IOException {
@@ -219,6 +224,42 @@ class MonitoringIT {
             assertFalse(prometheus.fires("DeadLetters"));
             until("a message that failed too often", () -> send("%RETRY%" + GROUP, 100, 99));
             fires("DeadLetters");
+        }
+
+        void aStoppedGroupFillsATopicAndLosesIt() {
+            String topic = "limited";
+            String labels = "{topic='limited',consumer_group='stopped'}";
+            cluster.createTopic(topic, 1);
+            until(
+                    "a commit",
+                    () -> ask(Command.request(
+                            RequestCode.UPDATE_CONSUMER_OFFSET,
+                            new UpdateConsumerOffsetHeader("stopped", topic, 0, 0))));
+            until("a send", () -> send(topic, 2 << 20, 0));
+            fires("DiskFullSoon");
+            query("ALERTS{alertname='RingMQDiskFullSoon'} and on (topic) ringmq_holder_bytes" + labels);
+
+            until(
+                    "a size limit",
+                    () -> ask(Command.request(
+                            RequestCode.UPDATE_AND_CREATE_TOPIC,
+                            new CreateTopicHeader(
+                                    topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "+ringmq.sizeLimit=1048576"))));
+            fires("TopicRefused");
+
+            until(
+                    "a purge",
+                    () -> ask(Command.request(
+                            RequestCode.PURGE_TOPIC, new StorageHeaders.PurgeTopicHeader(topic, Long.MAX_VALUE))));
+            fires("MessagesLost");
+            query("ringmq_undismissed_lost_messages" + labels + " >= 1");
+            until(
+                    "a dismissal",
+                    () -> ask(Command.request(
+                            RequestCode.DISMISS_LOSSES,
+                            new StorageHeaders.DismissLossesHeader("stopped", null, Long.MAX_VALUE))));
+            query(
+                    "sum(ringmq_undismissed_lost_messages) == 0 and on () ringmq_lost_messages_total{reason='purge'} >= 1");
         }
 
         void theBackupFails(Path disk) throws IOException {
@@ -360,9 +401,11 @@ class MonitoringIT {
         }
 
         void theDiskFills(Path disk) throws IOException {
-            long bytes = Files.getFileStore(disk).getUsableSpace() - (180 << 20);
+            Files.createDirectories(spec.dataDir(0).resolve("ring-0/state/pack.new/in-the-way"));
+            long bytes = Files.getFileStore(disk).getUsableSpace() - (150 << 20);
             assertEquals("", Prometheus.run("fallocate", "-l", Long.toString(bytes), disk + "/filler"));
-            fires("DiskFilling", "WritesRefused");
+            fires("DiskFilling", "WritesRefused", "PacksFailing");
+            until("health to name the packs", () -> says(0, "/health", "a pack cannot be written"));
             until("health to say so", () -> says(0, "/health", "disk_full"));
             until("rejections", () -> {
                 IntStream.range(0, 30).forEach(i -> send(TOPIC, 100, 0));
@@ -384,9 +427,12 @@ class MonitoringIT {
         }
 
         private boolean send(String topic, int bytes, int attempts) {
+            // Packs would compress zeros, and free the disk.
+            byte[] body = new byte[bytes];
+            random.nextBytes(body);
             SendMessageHeader header = new SendMessageHeader(
                     "senders", topic, "TBW102", 1, 0, 0, await.clock().millis(), 0, "", attempts, false, null, false);
-            return ask(Command.request(RequestCode.SEND_MESSAGE_V2, header).withBody(new byte[bytes]));
+            return ask(Command.request(RequestCode.SEND_MESSAGE_V2, header).withBody(body));
         }
 
         private boolean ask(Command request) {

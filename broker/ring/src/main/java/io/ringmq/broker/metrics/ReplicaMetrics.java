@@ -146,7 +146,6 @@ final class ReplicaMetrics {
 
     private void log(Samples samples, RaftStatus.Progress progress, long nowMs) {
         CommitLog log = group.log();
-        samples.gauge("rocketmq_storage_size_bytes", "Size of the log.", log.endOffset() - log.startOffset());
 
         try {
             long unforced = RuntimeInfoHandler.bytesBehind(log, progress.forcedIndex());
@@ -157,7 +156,7 @@ final class ReplicaMetrics {
             if (earliestMs > 0) {
                 samples.gauge(
                         "rocketmq_storage_message_reserve_time_milliseconds",
-                        "Age of the oldest message, if it is within 64 entries of the log's start.",
+                        "Age of the log's first message, if it is within 64 entries of the start. Packs have older ones.",
                         nowMs - earliestMs);
             }
         } catch (CorruptLogException | UncheckedIOException e) {

@@ -67,7 +67,26 @@ public final class RingMonitor {
             problems.add(new Problem(
                     Severity.DEGRADED, name, "settings_differ", difference + "; it must be the same on every node"));
         }
-        // Health checks need no login, and the store's response may name accounts.
+        addStorageProblems(name, problems);
+        return problems;
+    }
+
+    /** Health checks need no login, so these name no topic, file or account. */
+    private void addStorageProblems(String name, List<Problem> problems) {
+        if (service.refusesTopics()) {
+            problems.add(new Problem(
+                    Severity.DEGRADED,
+                    name,
+                    "disk_full",
+                    "the disks are full, and sends to the largest topics are refused; ringmq doctor names them"));
+        }
+        if (service.packsFail()) {
+            problems.add(new Problem(
+                    Severity.DEGRADED,
+                    name,
+                    "packs",
+                    "a pack cannot be written or repaired; ringmq admin status and the log give the cause"));
+        }
         if (service.backupFails()) {
             problems.add(new Problem(
                     Severity.DEGRADED,
@@ -86,6 +105,5 @@ public final class RingMonitor {
                                     .orElse(
                                             "the archive fails or is damaged; ringmq admin status and the log give the cause")));
         }
-        return problems;
     }
 }

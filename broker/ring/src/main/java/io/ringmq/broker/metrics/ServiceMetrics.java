@@ -12,6 +12,7 @@ import io.ringmq.broker.lite.LiteParent;
 import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.quota.Throttle;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
@@ -50,6 +51,8 @@ public final class ServiceMetrics {
     private final Throttle throttle;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final RetentionFeature retention;
+    private final StorageMetrics storage;
     private final Moderation moderation;
 
     public ServiceMetrics(
@@ -65,7 +68,9 @@ public final class ServiceMetrics {
             Throttle throttle,
             BackupFeature backup,
             ArchiveFeature archive,
+            RetentionFeature retention,
             Moderation moderation) {
+        this.retention = retention;
         this.moderation = moderation;
         this.archive = archive;
         this.backup = backup;
@@ -78,6 +83,7 @@ public final class ServiceMetrics {
         this.rows = rows;
         this.lite = lite;
         this.throttle = throttle;
+        storage = new StorageMetrics(state, retention);
         lag = new ConsumerLag(state, traffic, clients, counts);
     }
 
@@ -98,6 +104,7 @@ public final class ServiceMetrics {
                 "How long responses to consumers may wait for more messages; 0 unless the node is saturated.",
                 moderation.readDelayMs() / 1e3);
         budgets(samples);
+        storage.collect(samples, names, leads);
         ArchiveMetrics.collect(samples, archive);
         BackupMetrics.collect(samples, backup.status(), leads);
         QuotaMetrics.collect(samples, throttle.limiters(), names);
@@ -119,6 +126,14 @@ public final class ServiceMetrics {
 
     Optional<String> backupMarkerProblem() {
         return Optional.ofNullable(backup.markerProblem());
+    }
+
+    boolean packsFail() {
+        return retention.problem() != null;
+    }
+
+    boolean refusesTopics() {
+        return retention.refusesTopics();
     }
 
     boolean archiveFails() {

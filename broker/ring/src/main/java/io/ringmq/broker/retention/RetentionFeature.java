@@ -310,6 +310,11 @@ public final class RetentionFeature implements Feature {
         return text == null ? sizeLimits.refusal(topic) : text;
     }
 
+    /** Returns whether the disks are so full that sends to a topic are refused. Only the leader knows. */
+    public boolean refusesTopics() {
+        return !refused.isEmpty();
+    }
+
     /** Returns what the leader has last found on the disks. On a follower it is empty. */
     public Survey survey() {
         return group.isLeader() ? trimming.survey() : Survey.NONE;

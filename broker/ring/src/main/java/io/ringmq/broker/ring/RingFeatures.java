@@ -555,6 +555,7 @@ final class RingFeatures {
                 ring.throttle(),
                 backup,
                 archive,
+                retention,
                 runtime.moderation());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.offset.RingDriver;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ExpiryCommand.ExpireGroup;
@@ -15,6 +16,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import io.ringmq.remoting.header.StorageHeaders;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -183,5 +185,64 @@ class ServiceMetricsTest {
         scrape(9, Map.of());
         assertEquals("{(other)=0.0, a=1.0}", series(IN));
         assertEquals("{}", series(LAG));
+    }
+
+    private void purge(String topic) {
+        ring.handle(
+                        RequestCode.PURGE_TOPIC,
+                        new StorageHeaders.PurgeTopicHeader(
+                                topic, ring.group().log().endOffset()))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    @Test
+    void aTopicHoldsWhatItsGroupHasNotFinished() {
+        backlog("a", 4);
+        backlog("b", 1);
+        commit("a", 1);
+        ring.timer.advance(20_000);
+        double bytes = ring.view().read("a", 0, 0, 1).get(0).sizeBytes();
+
+        scrape(1, Map.of());
+        assertEquals("{(other)=" + bytes + ", a=" + 4 * bytes + "}", series("ringmq_topic_bytes"));
+        assertEquals("{(other)=" + bytes + ", a=" + 3 * bytes + "}", series("ringmq_topic_held_bytes"));
+        assertTrue(
+                text.contains("ringmq_holder_bytes{consumer_group=\"cg\",holder=\"stopped\",topic=\"a\"} " + 3 * bytes),
+                text);
+        assertEquals("{(other)=+Inf}", series("ringmq_disk_full_in_seconds"));
+    }
+
+    @Test
+    void theTopicThatFillsTheDiskIsNamedUnlessNamesAreHidden() {
+        ring.disk = () -> new DiskUsage(1 << 30, 1_000);
+        backlog("small", 1);
+        backlog("a", 100);
+        ring.timer.advance(20_000);
+
+        scrape(9, Map.of());
+        assertEquals("{a=0.0}", series("ringmq_disk_full_in_seconds"));
+        assertEquals("{(other)=0.0, a=1.0, small=0.0}", series("ringmq_topic_refused"));
+        assertTrue(metrics.refusesTopics());
+
+        purge("small");
+        scrape(0, Map.of());
+        assertEquals("{(other)=1.0}", series("ringmq_topic_refused"));
+        assertFalse(text.contains("\"a\"") || text.contains("\"cg\""), text);
+    }
+
+    @Test
+    void aDismissedLossLeavesTheGaugeAndStaysInTheCounter() {
+        backlog("a", 4);
+        backlog("b", 1);
+        purge("a");
+        purge("b");
+        scrape(1, Map.of());
+        assertEquals("{(other)=1.0, a=4.0}", series("ringmq_undismissed_lost_messages"));
+
+        ring.handle(RequestCode.DISMISS_LOSSES, new StorageHeaders.DismissLossesHeader("cg", null, Long.MAX_VALUE))
+                .response(ResponseCode.SUCCESS);
+        scrape(1, Map.of());
+        assertEquals("{(other)=0.0}", series("ringmq_undismissed_lost_messages"));
+        assertTrue(text.contains("ringmq_lost_messages_total{reason=\"purge\"} 5.0"), text);
     }
 }
