@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param release its release and the ring's feature level; null from releases before 0.2.0
  * @param backup its view of the ring's backup, or null if its node has no {@code backupUrl}
  * @param archive its view of the ring's archive; null from releases without one
+ * @param packs its local packs; null from releases without them
  */
 @JsonPropertyOrder({
     "ring",
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
     "release",
     "backup",
     "archive",
+    "packs",
     "failure"
 })
 public record ReplicaStatusBody(
@@ -48,9 +50,10 @@ public record ReplicaStatusBody(
         @Nullable ReplicaTimings timings,
         @Nullable ReplicaRelease release,
         @Nullable BackupView backup,
-        @Nullable ArchiveView archive) {
+        @Nullable ArchiveView archive,
+        @Nullable PacksView packs) {
 
-    /** Creates a status without a view of the archive. */
+    /** Creates a status without a view of the archive and the packs. */
     public ReplicaStatusBody(
             String ring,
             String nodeId,
@@ -62,7 +65,7 @@ public record ReplicaStatusBody(
             @Nullable ReplicaTimings timings,
             @Nullable ReplicaRelease release,
             @Nullable BackupView backup) {
-        this(ring, nodeId, raft, log, snapshot, node, failure, timings, release, backup, null);
+        this(ring, nodeId, raft, log, snapshot, node, failure, timings, release, backup, null, null);
     }
 
     /**
@@ -203,6 +206,15 @@ public record ReplicaStatusBody(
             damage = List.copyOf(damage);
         }
     }
+
+    /**
+     * The files into which a replica has moved the needed messages of deleted segments.
+     *
+     * @param firstPosition the physical offset from which the replica has every message that the ring keeps, in a pack or in the log
+     * @param problem why it cannot write or repair a pack, or null
+     */
+    public record PacksView(
+            long bytes, long firstPosition, @Nullable String problem) {}
 
     /**
      * The node of a replica.

@@ -186,6 +186,11 @@ public enum Cause {
             "User {user} at {address} has tried to consume as group {group}, and lacks the right {action} on {resource}.",
             "If that user belongs in this group, grant the right. Otherwise correct that application.",
             ""),
+    MESSAGES_LOST(
+            CRITICAL,
+            "Group {group} has lost {messages} messages of {topic}, which were deleted before it had finished them. Reason: {reason}. Last loss: {time}.",
+            "If they matter, send them again or restore them from a backup. Then dismiss the loss.",
+            "ringmq loss dismiss {group}"),
     CATCHES_UP(
             INFO,
             "Group {group} is behind by {messages} messages and catches up in about {remaining}: it consumes {out} a second, and {in} arrive.",
@@ -228,16 +233,46 @@ public enum Cause {
             "Replicas, backups, certificates, zones and releases were not checked, because that needs the admin key.",
             "Give the command --key-file, or give the node of the console an adminKeyFile.",
             ""),
+    LOSS_WITHOUT_GROUP(
+            CRITICAL,
+            "{messages} messages of {topic} were deleted while they were needed, and the record names no group. Reason: {reason}. Last loss: {time}.",
+            "If they matter, send them again or restore them from a backup. Then dismiss the loss.",
+            "ringmq loss dismiss {owner}"),
+    TOPIC_REFUSED(
+            CRITICAL,
+            "Ring {ring} refuses sends to topic {topic}: {detail}",
+            "Follow that advice.",
+            "ringmq topic describe {topic}"),
     BACKLOG_EXPIRES(
             CRITICAL,
-            "Retention may begin to delete messages of {topic} in {remaining}, although group {group} has not consumed them. Its lag: {messages}.",
-            "Let the group catch up, or extend the topic's retention.",
+            "Retention begins to delete messages of {topic} in {remaining}, although group {group} still needs {messages} of them.",
+            "Let the group catch up, or resend them if they are dead letters. Otherwise extend the topic's retention or defaultTopicRetention.",
             "ringmq group explain {group}"),
+    LOG_PINNED(
+            WARNING,
+            "Ring {ring} fills its disks: until its upgrade is finalized, it keeps its whole log from the oldest message that is needed. That is {age} old, in topic {topic}, and kept for {holder}.",
+            "Finalize the upgrade, after which a backlog costs only its own bytes. Or {cure}.",
+            "ringmq admin finalize"),
+    BACKLOG_FILLS_DISKS(
+            WARNING,
+            "The disks of ring {ring} will be full in about {remaining}, because topic {topic} keeps more and more for {holder}: {size} so far.",
+            "Enlarge the disks, or {cure}.",
+            "ringmq topic describe {topic}"),
+    LARGE_BACKLOG(
+            WARNING,
+            "A disk of ring {ring} is nearly full, and topic {topic} keeps {size} for {holder}.",
+            "Enlarge the disks, or {cure}.",
+            "ringmq topic describe {topic}"),
+    PACKS_FAILING(
+            WARNING,
+            "Node {node} cannot write or repair a pack of ring {ring}: {detail}",
+            "Check its disk and its log, and that the other nodes run. It tries again by itself.",
+            "ringmq cluster status"),
     DISK_FILLS(
             WARNING,
-            "The disk of node {node} is at {percent}% of the level at which unread messages are deleted, and reaches it in about {remaining}.",
-            "Enlarge the disk, or shorten the retention with the setting fileReservedTime.",
-            "ringmq setting list"),
+            "Files other than messages fill the disk of node {node}. It is at {percent}% of the level at which it counts as full, and reaches that in about {remaining}.",
+            "Find out what writes to that disk, or enlarge it.",
+            ""),
     BUDGET_FILLS(
             WARNING,
             "The budget '{budget}' of ring {ring} is {percent}% full, and will be used up in about {remaining}.",
@@ -250,9 +285,9 @@ public enum Cause {
             ""),
     DISK_NEARLY_FULL(
             WARNING,
-            "The disk of node {node} is at {percent}% of the level at which unread messages are deleted.",
-            "Enlarge the disk, or shorten the retention with the setting fileReservedTime.",
-            "ringmq setting list"),
+            "The disk of node {node} is at {percent}% of the level at which it counts as full.",
+            "Enlarge the disk, delete other files on it, or let the groups catch up. The command shows who holds the messages.",
+            "ringmq topic list"),
     CERTIFICATE_ENDS(
             WARNING,
             "The certificate of node {node} ends at {time}.",

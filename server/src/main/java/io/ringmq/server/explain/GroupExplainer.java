@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a consumer group is stuck: it gathers the facts, applies the checks, and asks the suspected clients. */
@@ -76,13 +77,16 @@ public final class GroupExplainer {
      */
     public static Explanation explain(Rings rings, String group, boolean thorough) {
         GroupExplainer explainer = gather(rings, group, thorough ? MAX_ELECTION_POLLS : 0);
-        List<Draft> drafts = explainer.drafts();
-        return explainer.explanation(drafts.stream().map(draft -> explainer.refine(draft, thorough)).toList().stream()
-                .map(CompletableFuture::join)
-                .sorted(Comparator.comparing(Draft::cause))
-                .map(Draft::toFinding)
-                .distinct()
-                .toList());
+        RecordedLosses losses = RecordedLosses.of(rings, explainer.leaders());
+        List<Draft> drafts = explainer.drafts(losses);
+        return explainer.explanation(
+                losses,
+                drafts.stream().map(draft -> explainer.refine(draft, thorough)).toList().stream()
+                        .map(CompletableFuture::join)
+                        .sorted(Comparator.comparing(Draft::cause))
+                        .map(Draft::toFinding)
+                        .distinct()
+                        .toList());
     }
 
     private static GroupExplainer gather(Rings rings, String group, int maxPolls) {
@@ -103,7 +107,14 @@ public final class GroupExplainer {
                         > 1;
     }
 
-    private List<Draft> drafts() {
+    /** Returns the rings whose leader has responded, with its address. */
+    private List<Ring> leaders() {
+        return evidence.progress().keySet().stream()
+                .map(ring -> new Ring(ring, replicaWith(ring, facts -> facts.progress() != null), List.of()))
+                .toList();
+    }
+
+    private List<Draft> drafts(RecordedLosses losses) {
         List<Draft> drafts = new ArrayList<>(silentRings());
         boolean isComplete = drafts.isEmpty();
         if (isComplete && !evidence.exists()) {
@@ -112,6 +123,7 @@ public final class GroupExplainer {
         drafts.addAll(GroupChecks.of(evidence));
         drafts.addAll(QueueChecks.of(evidence));
         drafts.addAll(LiteTopicChecks.of(evidence));
+        losses.matching(group, null).map(RecordedLosses::draft).forEach(drafts::add);
         if (drafts.stream().anyMatch(draft -> draft.cause() == Cause.LITE_NO_PARENT)) {
             drafts.removeIf(draft -> draft.cause() == Cause.MISSING_TOPIC);
         }
@@ -135,7 +147,8 @@ public final class GroupExplainer {
         Map<Cause, Integer> counts = new EnumMap<>(Cause.class);
         return drafts.stream()
                 .distinct()
-                .filter(draft -> counts.merge(draft.cause(), 1, Integer::sum) <= MAX_FINDINGS_PER_CAUSE)
+                .filter(draft -> draft.cause() == Cause.MESSAGES_LOST
+                        || counts.merge(draft.cause(), 1, Integer::sum) <= MAX_FINDINGS_PER_CAUSE)
                 .map(this::withDefaults)
                 .toList();
     }
@@ -248,7 +261,7 @@ public final class GroupExplainer {
         });
     }
 
-    private Explanation explanation(List<Finding> findings) {
+    private Explanation explanation(RecordedLosses losses, List<Finding> findings) {
         List<Explanation.QueueRow> queues = evidence.queues().stream()
                 .sorted(Comparator.comparing(Queue::isBehind)
                         .reversed()
@@ -281,7 +294,8 @@ public final class GroupExplainer {
                 evidence.progress().values().stream()
                         .mapToInt(Progress::totalQueues)
                         .sum(),
-                replies.problems());
+                Stream.concat(replies.problems().stream(), losses.problems().stream())
+                        .toList());
     }
 
     private Explanation.QueueRow row(Queue queue) {

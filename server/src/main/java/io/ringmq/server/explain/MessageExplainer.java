@@ -1,5 +1,7 @@
 package io.ringmq.server.explain;
 
+import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.cluster.LossRules;
 import io.ringmq.remoting.header.QueryHeaders.QueryMessageHeader;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.PropertyNames;
@@ -77,8 +79,45 @@ public final class MessageExplainer {
         if (waits) {
             events.add(Milestone.AWAITS_TIME.at(dueMs(message), Basis.KNOWN));
         }
-        List<String> unreachable = addTraces(message.id(), group, events);
+        List<String> unreachable = new ArrayList<>(addLosses(own, facts, events));
+        unreachable.addAll(addTraces(message.id(), group, events));
         return new Story(topic, ring, message.id(), waits, events, facts.groups(), facts.totalGroups(), unreachable);
+    }
+
+    /**
+     * A group has also passed a message whose retry, dead letter or lite topic was deleted. Adds such losses, and returns the rings that have not
+     * listed theirs.
+     */
+    private List<String> addLosses(List<Ring> own, MessageFacts facts, List<Event> events) {
+        MessageView message = facts.message();
+        List<String> passed = facts.groups().stream()
+                .filter(group -> group.state() == MessageFacts.State.CONSUMED)
+                .map(MessageFacts.GroupState::group)
+                .toList();
+        RecordedLosses losses = RecordedLosses.of(rings, passed.isEmpty() ? List.of() : own);
+        passed.forEach(group -> losses.matching(group, null)
+                .filter(loss -> mayInclude(loss, group, message))
+                .forEach(loss -> events.add(Milestone.MAY_BE_LOST.at(
+                        loss.lastMs(),
+                        Basis.KNOWN,
+                        "group",
+                        group,
+                        "messages",
+                        loss.messages(),
+                        "topic",
+                        loss.topic(),
+                        "reason",
+                        loss.reason().label()))));
+        return losses.problems();
+    }
+
+    private static boolean mayInclude(LossRules.Total loss, String group, MessageView message) {
+        List<String> copies = List.of(
+                TopicNames.retry(group), TopicNames.popRetry(group, message.topic()), TopicNames.deadLetter(group));
+        return loss.lastMs() + RecordedLosses.TIME_PRECISION_MS >= message.storedAt()
+                && (loss.reason() == LossBody.Reason.LITE_EXPIRATION
+                        ? loss.topic().equals(message.topic())
+                        : copies.contains(loss.topic()));
     }
 
     private Optional<String> user(List<Ring> own, MessageView message) {

@@ -17,6 +17,7 @@ public enum Milestone {
     AWAITS_TIME("It waits for its delivery time, and no consumer sees it before."),
     AWAITS_COMMIT(
             "Its transaction is open, and no consumer sees it. The next check asks producer group {group}. Checks so far: {checks}."),
+    MAY_BE_LOST("Group {group} has lost {messages} messages of {topic}, perhaps this one too. Reason: {reason}."),
     TRACE_SENT("Producer group {group} at {address} sent it in {ms} ms."),
     TRACE_NOT_SENT("Producer group {group} at {address} failed to send it."),
     TRACE_RECEIVED("Group {group} at {address} began attempt {attempt}."),

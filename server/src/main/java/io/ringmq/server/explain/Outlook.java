@@ -1,5 +1,7 @@
 package io.ringmq.server.explain;
 
+import io.ringmq.remoting.body.Holder;
+import io.ringmq.remoting.body.StorageBody.Forecast;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nowMs the time by the node's clock
  * @param stockClients whether stock remoting clients have sent or read lately
- * @param disk its limit is the level at which unread messages are deleted; null if the size of the disk is unknown
+ * @param disk its limit is the level at which it counts as full, and only other files than messages count as its growth; null if its size is unknown
  * @param expiring the backlogs that retention deletes first; only from the leader
  * @param behind the groups with the oldest backlogs; only from the leader
  * @param connected some other groups, those whose members have different subscriptions first; only from the leader
  * @param complete false if the lists of backlogs lack groups, for lack of time or space
+ * @param storage only from the leader, and null from release 0.4.0
  */
 public record Outlook(
         String node,
@@ -25,7 +28,8 @@ public record Outlook(
         List<Expiring> expiring,
         List<String> behind,
         List<String> connected,
-        boolean complete) {
+        boolean complete,
+        @Nullable Storage storage) {
 
     /** The most groups in each list. */
     public static final int MAX_GROUPS = 20;
@@ -44,6 +48,26 @@ public record Outlook(
             return Math.round(100.0 * usedBytes / Math.max(1, limitBytes));
         }
     }
+
+    /**
+     * What the ring must keep.
+     *
+     * @param forecast null unless the disks will be full within a week
+     * @param refused the largest topics whose sends are refused
+     * @param largest who holds the most
+     * @param pinned who holds the oldest message, if the ring cannot move it out of the log and the disk fills for that reason
+     */
+    public record Storage(
+            @Nullable Forecast forecast,
+            List<Refusal> refused,
+            @Nullable Held largest,
+            @Nullable Held pinned) {}
+
+    /** Why the sends to a topic are refused. */
+    public record Refusal(String topic, String reason) {}
+
+    /** A holder of a topic's messages. */
+    public record Held(String topic, Holder holder) {}
 
     /** A backlog whose oldest message is near the end of its retention. */
     public record Expiring(String group, String topic, long lag, long remainingMs) {}

@@ -362,8 +362,12 @@ final class MessageEndpoints {
                 .flatMap(leader -> ring.peer(member))
                 .map(PeerView::matchIndex)
                 .orElse(0L);
+        long firstPosition = Topology.status(ring, member)
+                .map(ReplicaStatusBody::packs)
+                .map(ReplicaStatusBody.PacksView::firstPosition)
+                .orElse(log.startOffset());
         boolean stored = Math.min(log.storedIndex(), Math.max(matched, log.committedIndex())) >= logged.logIndex()
-                && log.startOffset() <= logged.message().position();
+                && firstPosition <= logged.message().position();
         return new ReplicaCopy(node.id(), node.zone(), stored, stored && log.forcedIndex() >= logged.logIndex());
     }
 

@@ -6,6 +6,7 @@ import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.cluster.RingLeader;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -52,6 +53,7 @@ public final class OperatorFeature implements Feature {
     private final @Nullable AdminAccess access;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final RetentionFeature retention;
     private final RingServices ring;
 
     /**
@@ -65,7 +67,9 @@ public final class OperatorFeature implements Feature {
             RingLeader leader,
             @Nullable AdminAccess access,
             BackupFeature backup,
-            ArchiveFeature archive) {
+            ArchiveFeature archive,
+            RetentionFeature retention) {
+        this.retention = retention;
         this.ring = ring;
         this.archive = archive;
         this.backup = backup;
@@ -105,7 +109,7 @@ public final class OperatorFeature implements Feature {
                                 runtime.random().nextLong()));
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
-                new ReplicaStatusHandler(ring, admin.node(), backup, archive),
+                new ReplicaStatusHandler(ring, admin.node(), backup, archive, retention),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

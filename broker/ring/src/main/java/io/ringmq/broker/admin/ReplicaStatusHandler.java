@@ -1,12 +1,15 @@
 package io.ringmq.broker.admin;
 
+import io.ringmq.server.admin.ReplicaTimings.Latency;
+import io.ringmq.server.admin.ReplicaStatusBody.SnapshotView;
 import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.scrub.Scrubber;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.FeatureLevel;
-import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.raft.RaftPeer;
@@ -39,11 +42,18 @@ public final class ReplicaStatusHandler implements RequestHandler {
     private final RaftGroup group;
     private final AdminNode node;
     private final Clock clock;
-    private final RingView view;
+    private final SharedState view;
     private final BackupFeature backup;
     private final ArchiveFeature archive;
+    private final RetentionFeature retention;
 
-    ReplicaStatusHandler(RingServices ring, AdminNode node, BackupFeature backup, ArchiveFeature archive) {
+    ReplicaStatusHandler(
+            RingServices ring,
+            AdminNode node,
+            BackupFeature backup,
+            ArchiveFeature archive,
+            RetentionFeature retention) {
+        this.retention = retention;
         identity = ring.identity();
         group = ring.group();
         clock = ring.runtime().clock();
@@ -81,7 +91,11 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         group.membership().introductions().differences(),
                         group.membership().introductions().conflicts()),
                 backup.status(),
-                archive.status());
+                archive.status(),
+                new ReplicaStatusBody.PacksView(
+                        view.packs().sizeBytes(),
+                        view.packs().firstPosition(group.log().startOffset()),
+                        retention.problem()));
         Command response = request.reply(ResponseCode.SUCCESS, null).withBody(body.encode());
         responder.reply(
                 Retirement.isRetired(group, view)

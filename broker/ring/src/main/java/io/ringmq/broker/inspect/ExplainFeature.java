@@ -3,7 +3,6 @@ package io.ringmq.broker.inspect;
 import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.call.Visibility;
-import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.lite.LiteView;
@@ -11,6 +10,7 @@ import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.pop.LiteBatches;
 import io.ringmq.broker.pop.PopView;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -51,9 +51,10 @@ public final class ExplainFeature implements Feature {
             LockView locks,
             FilterCompiler filters,
             Supplier<MessageCounts> counts,
-            ArchiveFeature archive) {}
+            ArchiveFeature archive,
+            RetentionFeature retention) {}
 
-    public ExplainFeature(RingServices ring, Sources sources, RetentionSettings retention) {
+    public ExplainFeature(RingServices ring, Sources sources) {
         this.ring = ring;
         RingRuntime runtime = ring.runtime();
         membership = sources.membership;
@@ -62,7 +63,8 @@ public final class ExplainFeature implements Feature {
         messages = new MessageInspector(ring, sources);
         history = new HourHistory(
                 ring.view(), sources.counts, used -> ring.proposals().budgets().borrowHeap(Share.HISTORY, used));
-        outlook = new OutlookInspector(ring, membership.consumers(), sources.archive.policy(), retention);
+        outlook = new OutlookInspector(ring, membership.consumers(), sources.archive.policy(), sources.retention);
+        ring.view().retention().losses().onLoss(history::lost);
         sampling = runtime.timer()
                 .every(
                         "recording the last hour of " + ring.identity().ringName(),

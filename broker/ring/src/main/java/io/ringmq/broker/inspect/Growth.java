@@ -32,6 +32,13 @@ final class Growth {
         return perMs <= 0 ? null : (long) (Math.max(0, bytes) / perMs);
     }
 
+    /** Returns that time, or null if it is beyond a horizon. */
+    @Nullable
+    Long msToGrowBy(long bytes, long horizonMs) {
+        Long timeMs = msToGrowBy(bytes);
+        return timeMs == null || timeMs > horizonMs ? null : timeMs;
+    }
+
     private static double perMs(Sample from, Sample to) {
         return (double) (to.bytes - from.bytes) / Math.max(1, to.atMs - from.atMs);
     }

@@ -1,8 +1,10 @@
 package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.remoting.body.LossBody;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.History.Point;
@@ -52,6 +54,9 @@ final class HourHistory {
     private static final class Series {
         /** At the last sample: the messages that a topic has ever stored, or the lag of a group. */
         long last;
+
+        /** The part of a group's lag that was deleted since then. */
+        long lost;
 
         /** The first minute from which the values are complete. */
         long fromMinute;
@@ -128,7 +133,7 @@ final class HourHistory {
         groupLags.forEach((group, lag) -> recordGroup(group, lag, minute, seconds, arrived));
     }
 
-    /** A group has finished what has arrived in its topics, less the growth of its lag. A retry is not a new message. */
+    /** A group has finished what has arrived in its topics, less the growth of its lag and what it has lost. A retry is not a new message. */
     private void recordGroup(String group, long lag, long minute, double seconds, Map<String, Long> arrived) {
         Series series = series(groups, group, minute);
         if (series != null) {
@@ -136,9 +141,21 @@ final class HourHistory {
                     .filter(topic -> !TopicNames.isRetry(topic))
                     .mapToLong(topic -> arrived.getOrDefault(topic, 0L))
                     .sum();
-            long finished = seconds == 0 ? 0 : Math.max(0, stored - (lag - series.last));
+            long finished = seconds == 0 ? 0 : Math.max(0, stored - (lag - series.last) - series.lost);
+            series.lost = 0;
             series.last = lag;
             put(series, minute, finished == 0 ? 0 : finished / seconds, lag);
+        }
+    }
+
+    /** Notes a loss by which the lag of a group falls. Its dead letters are no lag, and an older loss is already gone from it. */
+    synchronized void lost(String topic, RetentionCommand.Lost loss) {
+        boolean wasLag = loss.reason() != LossBody.Reason.BEFORE_UPGRADE
+                && !topic.equals(TopicNames.deadLetter(loss.group()))
+                && view.groupsWithOffsets().contains(loss.group());
+        Series series = wasLag ? series(groups, loss.group(), lastMinute) : null;
+        if (series != null) {
+            series.lost += loss.messages();
         }
     }
 

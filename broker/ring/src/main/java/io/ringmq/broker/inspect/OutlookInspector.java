@@ -1,34 +1,34 @@
 package io.ringmq.broker.inspect;
 
-import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.call.Visibility;
-import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.group.ConsumerProfile;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.LagTopics;
-import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.broker.traffic.ProducerActivity;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.Outlook;
 import io.ringmq.server.explain.Outlook.Expiring;
 import io.ringmq.server.explain.Outlook.Usage;
-import io.ringmq.store.commitlog.CommitLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Projects the use of the disk and the budgets, and finds the backlogs that retention deletes next. Thread-safe. */
 final class OutlookInspector {
@@ -40,29 +40,23 @@ final class OutlookInspector {
     private final RingRuntime runtime;
     private final ConsumerGroups consumers;
     private final RetentionPolicy policy;
-    private final RetentionSettings settings;
-    private final Growth diskGrowth = new Growth();
-    private final Growth logGrowth = new Growth();
+    private final DiskInspector disk;
     private final Map<String, Growth> budgetGrowth = new HashMap<>();
 
     private record Backlog(String group, String topic, long ageMs) {}
 
-    OutlookInspector(RingServices ring, ConsumerGroups consumers, RetentionPolicy policy, RetentionSettings settings) {
+    OutlookInspector(RingServices ring, ConsumerGroups consumers, RetentionPolicy policy, RetentionFeature retention) {
         this.consumers = consumers;
         this.ring = ring;
         this.policy = policy;
-        this.settings = settings;
+        disk = new DiskInspector(ring, policy, retention);
         view = ring.view();
         runtime = ring.runtime();
     }
 
     synchronized void sample() {
         long nowMs = runtime.uptimeMs().getAsLong();
-        logGrowth.add(nowMs, ring.group().log().endOffset());
-        DiskUsage disk = runtime.gate().disk();
-        if (disk != null) {
-            diskGrowth.add(nowMs, disk.usedBytes());
-        }
+        disk.sample(nowMs);
         ring.proposals()
                 .budgets()
                 .all()
@@ -77,8 +71,11 @@ final class OutlookInspector {
         boolean complete = !leads || findBacklogs(visibility, backlogs);
         backlogs.sort(Comparator.comparingLong(Backlog::ageMs).reversed());
         List<String> behind = backlogs.stream().map(Backlog::group).distinct().toList();
-        List<Expiring> expiring = backlogs.stream()
-                .flatMap(backlog -> expiring(backlog).stream())
+        List<Expiring> expiring = Stream.concat(
+                        backlogs.stream()
+                                .flatMap(
+                                        backlog -> expiring(backlog, () -> view.backlog(backlog.group, backlog.topic))),
+                        leads ? expiringDeadLetters(visibility) : Stream.empty())
                 .sorted(Comparator.comparingLong(Expiring::remainingMs))
                 .toList();
         return new Outlook(
@@ -88,12 +85,13 @@ final class OutlookInspector {
                 ring.forwarder().isBehindOneAddress(),
                 ring.traffic().consumers().hasStockClients(ProducerActivity.REMEMBERED_MS)
                         || ring.traffic().producers().hasStockClients(ProducerActivity.REMEMBERED_MS),
-                disk(),
+                disk.usage(),
                 budgets(),
                 expiring.stream().limit(Outlook.MAX_GROUPS).toList(),
                 behind.stream().limit(Outlook.MAX_GROUPS).toList(),
                 leads ? connected(visibility) : List.of(),
-                complete && Math.max(behind.size(), expiring.size()) <= Outlook.MAX_GROUPS);
+                complete && Math.max(behind.size(), expiring.size()) <= Outlook.MAX_GROUPS,
+                leads ? disk.storage() : null);
     }
 
     private List<String> connected(Visibility visibility) {
@@ -142,43 +140,35 @@ final class OutlookInspector {
         return true;
     }
 
-    /** A backlog is reported in the last day of its retention, or in the last half of a short one. */
-    private Optional<Expiring> expiring(Backlog backlog) {
-        RetainedTopic retained = view.archive().topic(backlog.topic);
-        long ownMs = retained == null ? policy.logRetentionMs() : policy.retentionMs(retained);
-        long retentionMs = ownMs > policy.logRetentionMs() ? ownMs : Math.min(ownMs, msToFillTheLog());
-        long remainingMs = Math.max(0, retentionMs - backlog.ageMs);
-        return view.isCompacted(backlog.topic)
-                        || view.isNewGroup(backlog.group, backlog.topic)
-                        || remainingMs > Math.min(DAY_MS, retentionMs / 2)
-                ? Optional.empty()
-                : Optional.of(new Expiring(
-                        backlog.group, backlog.topic, view.backlog(backlog.group, backlog.topic), remainingMs));
+    /** Returns the oldest open dead letters of each group, if they expire. */
+    private Stream<Expiring> expiringDeadLetters(Visibility visibility) {
+        long nowMs = runtime.clock().millis();
+        return view.topics().stream()
+                .map(TopicConfig::name)
+                .filter(topic -> TopicNames.isDeadLetter(topic) && policy.defaultRetentionMs() != TopicRetention.NONE)
+                .flatMap(topic -> {
+                    String group = topic.substring(TopicNames.DLQ_PREFIX.length());
+                    long oldestMs = DeadLetterMarks.of(view, group).stream()
+                            .flatMapToLong(
+                                    marks -> view.storeTimeMs(topic, marks.queueId(), marks.nextOpen(0)).stream())
+                            .min()
+                            .orElse(Long.MAX_VALUE);
+                    return oldestMs == Long.MAX_VALUE || !visibility.group(group)
+                            ? Stream.empty()
+                            : expiring(
+                                    new Backlog(group, topic, nowMs - oldestMs),
+                                    () -> DeadLetterMarks.open(view, group, Long.MAX_VALUE));
+                });
     }
 
-    private synchronized long msToFillTheLog() {
-        Long fillMs =
-                logGrowth.msToGrowBy(settings.changedBy(view.changedSettings()).maxLogBytes());
-        return fillMs == null ? Long.MAX_VALUE : fillMs;
-    }
-
-    /** The log stops growing at its retention and at its size limit. */
-    private synchronized @Nullable Usage disk() {
-        DiskUsage disk = runtime.gate().disk();
-        if (disk == null) {
-            return null;
-        }
-        RetentionSettings current = settings.changedBy(view.changedSettings());
-        long limitBytes =
-                (disk.usedBytes() + disk.usableBytes()) / 100 * current.ratios().cleanForciblyPercent();
-        long freeBytes = limitBytes - disk.usedBytes();
-        CommitLog log = ring.group().log();
-        boolean isCapped = current.maxLogBytes() - (log.endOffset() - log.startOffset()) < freeBytes;
-        return new Usage(
-                "disk",
-                disk.usedBytes(),
-                limitBytes,
-                isCapped ? null : within(diskGrowth.msToGrowBy(freeBytes), Math.min(DAY_MS, policy.logRetentionMs())));
+    /** A backlog is reported in the last day of a retention, or in the last half of a short one. Without a retention it stays. */
+    private Stream<Expiring> expiring(Backlog backlog, LongSupplier messages) {
+        TopicConfig topic = view.topic(backlog.topic);
+        long retentionMs = topic == null ? Long.MAX_VALUE : policy.maxAgeMs(topic);
+        long remainingMs = Math.max(0, retentionMs - Math.max(0, backlog.ageMs));
+        return remainingMs > Math.min(DAY_MS, retentionMs / 2)
+                ? Stream.empty()
+                : Stream.of(new Expiring(backlog.group, backlog.topic, messages.getAsLong(), remainingMs));
     }
 
     private synchronized List<Usage> budgets() {
@@ -186,13 +176,9 @@ final class OutlookInspector {
                 .map(budget -> {
                     long usedBytes = budget.usedBytes();
                     Growth growth = budgetGrowth.get(budget.name());
-                    Long fullInMs = growth == null ? null : growth.msToGrowBy(budget.limitBytes() - usedBytes);
-                    return new Usage(budget.name(), usedBytes, budget.limitBytes(), within(fullInMs, DAY_MS));
+                    Long fullInMs = growth == null ? null : growth.msToGrowBy(budget.limitBytes() - usedBytes, DAY_MS);
+                    return new Usage(budget.name(), usedBytes, budget.limitBytes(), fullInMs);
                 })
                 .toList();
-    }
-
-    private static @Nullable Long within(@Nullable Long timeMs, long horizonMs) {
-        return timeMs == null || timeMs > horizonMs ? null : timeMs;
     }
 }

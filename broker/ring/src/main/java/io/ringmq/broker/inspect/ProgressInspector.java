@@ -12,6 +12,7 @@ import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.PopProgress;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.state.TopicQueue;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +124,7 @@ final class ProgressInspector {
         if (profile != null) {
             topics.addAll(profile.subscriptions().keySet());
         }
+        topics.addAll(unstartedTopics());
         return topics.stream()
                 .filter(topic -> RingInventory.isVisibleIn(group, topic, visibility))
                 .filter(topic -> !TopicNames.isRetry(topic)
@@ -129,6 +132,21 @@ final class ProgressInspector {
                         || counts.countDelayed(group, topic) > 0)
                 .limit(MAX_TOPICS)
                 .toList();
+    }
+
+    /** Returns the topics that the ring keeps for the group because it once subscribed to them, although it has finished nothing. */
+    private List<String> unstartedTopics() {
+        Set<Integer> ids = view.retention().readers().stream()
+                .filter(reader -> reader.group().equals(group) && !reader.broadcasts())
+                .map(RetentionCommand.Reader::topicId)
+                .collect(Collectors.toSet());
+        return ids.isEmpty()
+                ? List.of()
+                : view.topics().stream()
+                        .flatMap(config -> Stream.ofNullable(view.find(config.name())))
+                        .filter(topic -> ids.contains(topic.id()))
+                        .map(topic -> topic.config().name())
+                        .toList();
     }
 
     /** Returns the queues with a lag, and then the others. */

@@ -259,11 +259,13 @@ final class RingInventory {
                 retained == null || retained.retentionMs() == TopicRetention.NONE
                         ? "default"
                         : TopicRetention.format(retained.retentionMs()),
-                topic.compacted() ? "compacted" : period(retained));
+                topic.compacted() ? "compacted" : period(topic, retained));
     }
 
-    private String period(@Nullable RetainedTopic retained) {
-        long ms = retained == null ? retention.logRetentionMs() : retention.retentionMs(retained);
+    private String period(TopicConfig topic, @Nullable RetainedTopic retained) {
+        long ms = Math.min(
+                retention.maxAgeMs(topic),
+                retained == null ? retention.logRetentionMs() : retention.retentionMs(retained));
         return ms <= 0 ? "0s" : TopicRetention.format(Math.min(ms, TopicRetention.MAX_MS));
     }
 

@@ -458,7 +458,7 @@ final class RingFeatures {
                 archive.policy(),
                 settings.effective()));
         addExplanations();
-        all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive));
+        all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive, retention));
     }
 
     private void addExplanations() {
@@ -472,8 +472,8 @@ final class RingFeatures {
                         parts.locks(),
                         filters,
                         this::counts,
-                        archive),
-                settings.retention());
+                        archive,
+                        retention));
         parts.deletions().listen(explanations::deleted);
         all.add(explanations);
     }

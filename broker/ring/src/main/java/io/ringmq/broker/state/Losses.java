@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /**
  * The messages that groups have lost, until somebody dismisses them. Only the apply thread modifies them; any thread may read them. The keys
@@ -31,6 +32,7 @@ public final class Losses {
     private final Map<Key, LossBody> rows = new ConcurrentSkipListMap<>(
             Comparator.comparing(Key::group).thenComparing(Key::topic).thenComparing(Key::reason));
     private final Map<Reason, Long> totals = new ConcurrentSkipListMap<>();
+    private volatile BiConsumer<String, RetentionCommand.Lost> listener = (topic, lost) -> {};
 
     private record Key(String group, String topic, Reason reason) {
         byte[] encode() {
@@ -70,6 +72,11 @@ public final class Losses {
         return totals.getOrDefault(reason, 0L);
     }
 
+    /** Sets the listener, which gets the topic of each loss on the apply thread. */
+    public void onLoss(BiConsumer<String, RetentionCommand.Lost> added) {
+        listener = added;
+    }
+
     /** Records a loss. The sequence number is the number of all lost messages so far. */
     public void add(StateBatch batch, String topic, RetentionCommand.Lost lost) {
         long total = totals.merge(lost.reason(), lost.messages(), Long::sum);
@@ -93,6 +100,7 @@ public final class Losses {
                 nowMs,
                 totals.values().stream().mapToLong(sum -> sum).sum());
         rows.put(key, row);
+        listener.accept(topic, lost);
         batch.put(
                 Family.ARCHIVE,
                 key.encode(),

@@ -14,6 +14,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
 import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
+import io.ringmq.remoting.header.StorageHeaders;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.WireMessage;
@@ -26,11 +27,17 @@ import java.util.Map;
 
 /** A ring with the topic t, and the requests of its consumers. */
 final class ExplainedRing implements AutoCloseable {
-    final TestRing ring = new TestRing();
-    final Rings rings = new InMemoryRings(ring::handle);
+    final TestRing ring;
+    final Rings rings;
     private int sent;
 
     ExplainedRing(int queues) {
+        this(new TestRing(), queues);
+    }
+
+    ExplainedRing(TestRing ring, int queues) {
+        this.ring = ring;
+        rings = new InMemoryRings(ring::handle);
         ring.createTopic("t", queues);
     }
 
@@ -85,6 +92,19 @@ final class ExplainedRing implements AutoCloseable {
         ring.handle(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
                         new ConsumerSendMessageBackHeader(position, group, delayLevel, null, "t", false, 16))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    void purge(String topic) {
+        ring.handle(
+                        RequestCode.PURGE_TOPIC,
+                        new StorageHeaders.PurgeTopicHeader(
+                                topic, ring.group().log().endOffset()))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    void dismissLosses() {
+        ring.handle(RequestCode.DISMISS_LOSSES, new StorageHeaders.DismissLossesHeader(null, null, Long.MAX_VALUE))
                 .response(ResponseCode.SUCCESS);
     }
 

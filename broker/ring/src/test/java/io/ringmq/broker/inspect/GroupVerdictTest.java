@@ -210,4 +210,42 @@ class GroupVerdictTest {
         assertEquals("ring-unavailable", explanation.findings().get(0).text().code());
         assertNull(explanation.lag());
     }
+
+    @Test
+    void aGroupWithALossIsNotHealthyUntilThatIsDismissed() {
+        test.send(0, "paid");
+        test.commit("other", "t", 0, 1);
+        test.purge("t");
+        test.heartbeat(first, "c1", "g", "*");
+
+        assertEquals(
+                List.of("messages-lost"),
+                explain().findings().stream()
+                        .map(finding -> finding.text().code())
+                        .toList());
+        assertFalse(explain().healthy());
+        assertEquals(
+                "1 t purge",
+                String.join(
+                        " ",
+                        verdict().args().get("messages"),
+                        verdict().args().get("topic"),
+                        verdict().args().get("reason")));
+        assertTrue(GroupExplainer.explain(test.rings, "other", false).healthy());
+
+        test.dismissLosses();
+        assertEquals("healthy", verdict().code());
+    }
+
+    @Test
+    void messagesWaitForAStoppedGroupThatHasNeverCommitted() {
+        test.send(0, "paid");
+        test.heartbeat(first, "c1", "new", "*");
+        test.ring.timer.advance(20_000);
+        test.ring.ring().connectionListener().closed(first);
+
+        Explanation explanation = GroupExplainer.explain(test.rings, "new", false);
+        assertEquals("no-consumer", explanation.findings().get(0).text().code());
+        assertEquals(1, explanation.lag());
+    }
 }

@@ -9,19 +9,11 @@ import io.ringmq.broker.offset.DelayedRetryIndex;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.SharedState;
-import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.RequestCode;
-import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.History;
-import io.ringmq.server.explain.Outlook;
-import io.ringmq.server.explain.Outlook.Expiring;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Senders.Sender;
-import io.ringmq.server.inspect.RecordJson;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +80,21 @@ class LastHourTest {
     }
 
     @Test
+    void aLossIsNotFinishedEvenIfItIsDismissedAtOnce() {
+        test.commit("g", "t", 0, 0);
+        send(180);
+        passMinutes(1);
+        test.commit("g", "t", 0, 60);
+        test.purge("t");
+        test.dismissLosses();
+        passMinutes(1);
+        send(60);
+        test.commit("g", "t", 0, 240);
+        passMinutes(1);
+        assertEquals(List.of("0.0 180", "1.0 0", "1.0 0"), last(3, History.of(test.rings, new History.Query("", "g"))));
+    }
+
+    @Test
     void onlyAnHourIsKept() {
         send(60);
         passMinutes(History.POINTS);
@@ -135,36 +142,6 @@ class LastHourTest {
         assertTrue(sender.address().endsWith(":50001"), sender.address());
         passMinutes(60);
         assertEquals(List.of(), Senders.of(test.rings, "t").senders());
-    }
-
-    private Outlook outlook() {
-        return RecordJson.decode(
-                test.ring
-                        .handle(Command.request(RequestCode.INSPECT_OUTLOOK, Map.of()))
-                        .response(ResponseCode.SUCCESS)
-                        .body(),
-                Outlook.class);
-    }
-
-    @Test
-    void aBacklogIsReportedInTheLastDayOfItsRetention() {
-        test.commit("g", "t", 0, 0);
-        send(3);
-        test.ring.timer.advance(TimeUnit.HOURS.toMillis(1));
-        assertEquals(List.of("g"), outlook().behind());
-        assertEquals(List.of(), outlook().expiring());
-        test.ring.timer.advance(TimeUnit.HOURS.toMillis(70));
-        assertEquals(
-                List.of(new Expiring("g", "t", 3, TimeUnit.HOURS.toMillis(1))),
-                outlook().expiring());
-    }
-
-    @Test
-    void aConnectedGroupThatHasNeverCommittedIsBehind() {
-        send(1);
-        test.heartbeat(test.ring.connection, "c1", "g", "*");
-        test.ring.timer.advance(30_000);
-        assertEquals(List.of("g"), outlook().behind());
     }
 
     @Test

@@ -234,4 +234,31 @@ class MessageStoryTest {
                                         .stored(InMemoryRings.RING, "other", position, ""))
                         .reason());
     }
+
+    @Test
+    void aMessageWhoseDeadLetterWasDeletedMayBeLost() {
+        test.commit("g", "t", 0, 1);
+        test.commit("other", "t", 0, 1);
+        test.sendBack("g", "t", -1);
+        test.purge("%DLQ%g");
+
+        assertEquals(List.of("sent", "stored", "may-be-lost"), codes(story()));
+        assertEquals("g", story().events().get(2).text().args().get("group"));
+    }
+
+    @Test
+    void aLossOfEarlierMessagesIsNoPartOfAStory() {
+        test.commit("g", "t", 0, 0);
+        test.sendBack("g", "t", -1);
+        test.purge("%DLQ%g");
+        test.ring.timer.advance(5_000);
+        test.purge("t");
+        test.send(0, "paid");
+        test.commit("g", "t", 0, 2);
+
+        long position = test.ring.view().read("t", 0, 1, 1).get(0).physicalOffset();
+        assertEquals(
+                List.of("sent", "stored"),
+                codes(new MessageExplainer(test.rings).stored(InMemoryRings.RING, "t", position, "")));
+    }
 }

@@ -11,6 +11,7 @@ import io.ringmq.client.admin.StoredMessage;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.RecordedLosses;
 import io.ringmq.server.explain.Story;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,6 +38,8 @@ import picocli.CommandLine.Parameters;
 public final class MessageCommand implements Callable<Integer> {
     /** Each story costs requests to every ring. */
     private static final int MAX_STORIES = 5;
+
+    private static final int MAX_LOSSES = 10;
 
     private final Session session;
 
@@ -89,7 +92,7 @@ public final class MessageCommand implements Callable<Integer> {
             List<Story> waiting = found.isEmpty() || key != null ? pendingStories() : List.of();
             printPending(waiting, found.isEmpty());
             if (found.isEmpty()) {
-                throw notFound(!waiting.isEmpty());
+                throw notFound(!waiting.isEmpty(), waiting.isEmpty() && noteLosses());
             }
         });
         return 0;
@@ -199,7 +202,36 @@ public final class MessageCommand implements Callable<Integer> {
         }
     }
 
-    private CliException notFound(boolean isPending) {
+    /** Prints the recorded losses that the message may be among, and returns whether there are any. */
+    private boolean noteLosses() throws IOException {
+        if (topic == null) {
+            return false;
+        }
+        RecordedLosses losses;
+        try {
+            losses = ClusterRings.run(
+                    session,
+                    scope.cluster(),
+                    null,
+                    "message",
+                    rings -> RecordedLosses.of(rings, rings.only(scope.rings()).all()));
+        } catch (CliException e) {
+            losses = new RecordedLosses(List.of(), List.of("the losses: " + e.getMessage()));
+        }
+        long fromMs = from == null ? 0 : from.toEpochMilli() - RecordedLosses.TIME_PRECISION_MS;
+        List<String> sentences = losses.matching(group.isEmpty() ? null : group, topic)
+                .filter(loss -> loss.lastMs() >= fromMs)
+                .map(loss -> RecordedLosses.draft(loss).toFinding().text().text())
+                .toList();
+        sentences.stream().limit(MAX_LOSSES).forEach(session.output()::note);
+        if (sentences.size() > MAX_LOSSES) {
+            session.output().note("'ringmq loss list' has " + (sentences.size() - MAX_LOSSES) + " more.");
+        }
+        losses.problems().forEach(problem -> session.output().note("Not included: " + problem));
+        return !sentences.isEmpty();
+    }
+
+    private CliException notFound(boolean isPending, boolean hasLosses) {
         String rings = session.output().scope();
         if (topic == null) {
             return new CliException("no message has the offset id " + id + rings
@@ -209,7 +241,9 @@ public final class MessageCommand implements Callable<Integer> {
                 "topic " + topic + " has no message with " + (key == null ? "the id " + id : "the key " + key) + rings
                         + (isPending
                                 ? " yet; it waits for its delivery time or its transaction"
-                                : "; check the spelling. It may also be deleted by retention, only in the archive, recalled, or rolled back"));
+                                : hasLosses
+                                        ? "; it may be among the lost messages above"
+                                        : "; check the spelling. It may also be deleted by retention, only in the archive, recalled, or rolled back"));
     }
 
     private void print(List<StoredMessage> messages, List<Story> stories) {

@@ -13,6 +13,7 @@ import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.Finding;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.Outlook;
+import io.ringmq.server.explain.RecordedLosses;
 import io.ringmq.server.explain.Replies;
 import io.ringmq.server.explain.Replies.Reply;
 import io.ringmq.server.explain.Rings;
@@ -47,6 +48,7 @@ public final class Doctor {
     private final List<TimedOutlook> outlooks = new ArrayList<>();
     private final List<Explanation> explanations = new ArrayList<>();
     private final Set<String> silent = new HashSet<>();
+    private final Map<String, String> leaders = new TreeMap<>();
 
     /** An outlook, which its node made between two times of the local clock. */
     record TimedOutlook(String ring, Outlook outlook, long sentMs, long receivedMs) {}
@@ -66,11 +68,13 @@ public final class Doctor {
         all = rings.all();
         readOutlooks();
         drafts.addAll(OutlookChecks.of(outlooks));
+        drafts.addAll(DiskChecks.of(outlooks));
         if (statuses == null) {
             drafts.add(Cause.KEY_MISSING.with());
         } else {
             statuses.forEach(ring -> drafts.addAll(StatusChecks.of(ring, clock.instant())));
         }
+        readLosses();
         explainGroups();
     }
 
@@ -92,13 +96,15 @@ public final class Doctor {
         replies.stream()
                 .filter(timed -> timed.reply.code() == ResponseCode.SERVICE_NOT_AVAILABLE)
                 .forEach(timed -> silent.add(timed.reply.address()));
-        replies.stream()
-                .filter(timed -> timed.reply.succeeded())
-                .forEach(timed -> outlooks.add(new TimedOutlook(
-                        timed.reply.ring(), timed.reply.decode(Outlook.class), timed.sentMs, timed.receivedMs)));
+        replies.stream().filter(timed -> timed.reply.succeeded()).forEach(timed -> {
+            Outlook outlook = timed.reply.decode(Outlook.class);
+            outlooks.add(new TimedOutlook(timed.reply.ring(), outlook, timed.sentMs, timed.receivedMs));
+            if (outlook.leads()) {
+                leaders.put(timed.reply.ring(), timed.reply.address());
+            }
+        });
         all.stream()
-                .filter(ring ->
-                        outlooks.stream().noneMatch(timed -> timed.ring.equals(ring.name()) && timed.outlook.leads()))
+                .filter(ring -> !leaders.containsKey(ring.name()))
                 .forEach(ring -> drafts.add(withoutLeader(ring, replies)));
     }
 
@@ -114,6 +120,16 @@ public final class Doctor {
         long sentMs = clock.millis();
         return Replies.send(rings, ring, address, Command.request(RequestCode.INSPECT_OUTLOOK, Map.of()))
                 .thenApply(reply -> new TimedReply(reply, sentMs, clock.millis()));
+    }
+
+    private void readLosses() {
+        RecordedLosses losses = RecordedLosses.of(
+                rings,
+                leaders.entrySet().stream()
+                        .map(ring -> new Ring(ring.getKey(), ring.getValue(), List.of()))
+                        .toList());
+        losses.all().forEach(loss -> drafts.add(RecordedLosses.draft(loss)));
+        losses.problems().forEach(problem -> drafts.add(notChecked(problem)));
     }
 
     /** The replicas that time out for one group would do so for each, so the groups are explained without them. */
@@ -164,7 +180,8 @@ public final class Doctor {
     }
 
     private static Stream<Finding> firstOfEachCause(Explanation explanation) {
-        Set<String> reported = new HashSet<>(Set.of(Cause.RING_UNAVAILABLE.code(), Cause.RING_TOO_OLD.code()));
+        Set<String> reported = new HashSet<>(
+                Set.of(Cause.RING_UNAVAILABLE.code(), Cause.RING_TOO_OLD.code(), Cause.MESSAGES_LOST.code()));
         return explanation.findings().stream()
                 .filter(finding ->
                         finding.needsAttention() && reported.add(finding.text().code()));

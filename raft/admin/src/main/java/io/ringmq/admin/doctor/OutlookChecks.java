@@ -9,28 +9,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
-/** Judges what the replicas see coming: full disks and budgets, expiring backlogs, clocks and clients. */
+/** Judges what the replicas see coming: full budgets, expiring backlogs, clocks and clients. */
 final class OutlookChecks {
-    private static final int NEARLY_FULL_PERCENT = 90;
+    static final int NEARLY_FULL_PERCENT = 90;
     private static final long MAX_CLOCK_DIFFERENCE_MS = 2_000;
 
     private OutlookChecks() {}
 
     static List<Draft> of(List<TimedOutlook> outlooks) {
         List<Draft> found = new ArrayList<>();
-        Set<String> nodes = new HashSet<>();
         for (TimedOutlook timed : outlooks) {
             Outlook outlook = timed.outlook();
-            Usage disk = outlook.disk();
-            if (disk != null && nodes.add(outlook.node())) {
-                usage(disk, Cause.DISK_NEARLY_FULL, Cause.DISK_FILLS)
-                        .ifPresent(draft -> found.add(draft.with("node", outlook.node())));
-            }
             if (outlook.leads()) {
                 outlook.budgets()
                         .forEach(budget -> usage(budget, Cause.BUDGET_NEARLY_FULL, Cause.BUDGET_FILLS)
@@ -60,7 +52,7 @@ final class OutlookChecks {
         return found;
     }
 
-    private static Optional<Draft> usage(Usage usage, Cause nearlyFull, Cause fills) {
+    static Optional<Draft> usage(Usage usage, Cause nearlyFull, Cause fills) {
         Long fullInMs = usage.fullInMs();
         if (fullInMs != null && usage.usedBytes() < usage.limitBytes()) {
             return Optional.of(fills.with("percent", usage.percent(), "remaining", Duration.ofMillis(fullInMs)));

@@ -106,6 +106,10 @@ final class StatusChecks {
         } else if (backup.problem() != null) {
             found.add(Cause.BACKUP_FAILING.with("detail", backup.problem()));
         }
+        if (status.packs() != null && status.packs().problem() != null) {
+            found.add(Cause.PACKS_FAILING.with(
+                    "node", status.nodeId(), "detail", status.packs().problem()));
+        }
         ArchiveView archive = status.archive();
         if (archive != null) {
             Stream.concat(

@@ -221,6 +221,10 @@ final class StatusReport {
         if (status.archive() != null) {
             remarks.append(describe(status.archive(), status.raft().role().equals("leader")));
         }
+        if (status.packs() != null && status.packs().bytes() > 0) {
+            remarks.append("    packs: " + (status.packs().bytes() + MIB - 1) / MIB
+                    + " MiB of messages from deleted segments\n");
+        }
         ScrubView scrub = status.node().scrub();
         if (scrub != null && scrub.damaged() > 0) {
             remarks.append("    its logs were damaged at ")

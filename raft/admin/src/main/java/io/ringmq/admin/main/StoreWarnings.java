@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats the warnings about backups and archives. All replicas share a store, so many report the same failure. */
+/** Formats the warnings about backups, archives and packs. All replicas share a store, so many report the same failure. */
 final class StoreWarnings {
     private StoreWarnings() {}
 
@@ -44,6 +44,10 @@ final class StoreWarnings {
                 warnings.add("the archive fails: " + status.archive().problem());
             }
             warnings.addAll(status.archive().damage());
+        }
+        if (status.packs() != null && status.packs().problem() != null) {
+            warnings.add(
+                    "a pack cannot be written or repaired: " + status.packs().problem());
         }
         return warnings;
     }

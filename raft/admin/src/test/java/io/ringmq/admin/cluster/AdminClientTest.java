@@ -119,6 +119,7 @@ class AdminClientTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

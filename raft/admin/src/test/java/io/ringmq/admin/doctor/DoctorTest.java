@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.admin.cluster.ReplicaReport;
 import io.ringmq.admin.cluster.RingStatus;
+import io.ringmq.remoting.body.Holder;
+import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.body.StorageBody;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -34,6 +37,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +69,12 @@ class DoctorTest {
         List<Usage> budgets = List.of(new Usage("topics", 10, 100, null));
         List<Expiring> expiring = List.of();
         int responseCode = ResponseCode.SUCCESS;
+        int lossesCode = ResponseCode.SUCCESS;
+        List<LossBody> losses = List.of();
+        Outlook.Storage storage = new Outlook.Storage(null, List.of(), null, null);
+
+        @Nullable
+        String packProblem;
 
         Node(int number) {
             this.number = number;
@@ -95,13 +105,18 @@ class DoctorTest {
                             null,
                             null,
                             new ReplicaRelease(version, 1, maxLevel, 4, List.of(), List.of()),
-                            backup),
+                            backup,
+                            null,
+                            new ReplicaStatusBody.PacksView(0, 0, packProblem)),
                     null);
         }
 
         Command respond(Command request) {
             if (responseCode != ResponseCode.SUCCESS) {
                 return request.reply(responseCode, "refused");
+            }
+            if (request.code() == RequestCode.LIST_LOSSES) {
+                return request.reply(lossesCode, "busy").withBody(LossBody.encode(losses));
             }
             return RecordJson.reply(
                     request,
@@ -118,7 +133,8 @@ class DoctorTest {
                                     expiring,
                                     List.of(),
                                     List.of(),
-                                    true));
+                                    true,
+                                    number == 0 ? storage : null));
         }
     }
 
@@ -194,6 +210,69 @@ class DoctorTest {
         nodes.get(2).disk = new Usage("disk", 50, 100, Duration.ofHours(5).toMillis());
         nodes.get(0).budgets = List.of(new Usage("topics", 95, 100, null));
         assertFinds("disk-fills", "budget-nearly-full");
+    }
+
+    private List<String> lines() {
+        return doctor(true).checkup().findings().stream()
+                .map(finding -> finding.text().text() + " "
+                        + Objects.requireNonNull(finding.cure()).text() + " " + finding.command())
+                .toList();
+    }
+
+    @Test
+    void eachLossIsCriticalAndNamesItsDismissal() {
+        long atMs = NOW.toEpochMilli() + 5;
+        nodes.get(0).losses = List.of(
+                new LossBody("*", "*", LossBody.Reason.PURGE, 900, 0, atMs, 1),
+                new LossBody("billing", "orders", LossBody.Reason.SIZE_LIMIT, 7, 0, atMs, 2),
+                new LossBody("billing", "refunds", LossBody.Reason.PURGE, 2, 0, atMs, 3));
+
+        assertFinds("messages-lost", "messages-lost", "loss-without-group");
+        assertTrue(
+                lines().get(0)
+                        .matches(
+                                "Group billing has lost 7 messages of orders.*size-limit.*2027-01-04T12:00:00Z.* ringmq loss dismiss billing"),
+                lines().get(0));
+        assertTrue(lines().get(2).endsWith("ringmq loss dismiss '*'"), lines().get(2));
+    }
+
+    @Test
+    void lossesThatARingDoesNotListAreNotCheckedUnlessItsReleaseRecordsNone() {
+        nodes.get(0).lossesCode = ResponseCode.SYSTEM_BUSY;
+        assertFinds("not-checked");
+        nodes.get(0).lossesCode = ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+        assertFinds();
+    }
+
+    @Test
+    void theHolderThatFillsTheDisksIsNamedOnceWithItsCure() {
+        Holder billing = new Holder("billing", Holder.Kind.STOPPED, 3L << 30, 60_000);
+        Outlook.Held held = new Outlook.Held("orders", billing);
+        StorageBody.Forecast forecast =
+                new StorageBody.Forecast(Duration.ofDays(5).toMillis(), "orders", billing);
+        nodes.get(0).storage = new Outlook.Storage(null, List.of(), held, null);
+        assertFinds();
+        nodes.get(1).disk = new Usage("disk", 95L << 30, 100L << 30, null);
+        assertFinds("disk-nearly-full");
+        nodes.get(1).disk = new Usage("disk", 19L << 30, 20L << 30, null);
+        assertFinds("large-backlog", "disk-nearly-full");
+
+        nodes.get(0).storage = new Outlook.Storage(forecast, List.of(), held, null);
+        assertFinds("backlog-fills-disks", "disk-nearly-full");
+        assertTrue(
+                lines().get(0).matches(".*about 5d.*group billing .stopped.: 3.0 GiB.*group delete billing.*"),
+                lines().get(0));
+
+        nodes.get(0).storage =
+                new Outlook.Storage(forecast, List.of(new Outlook.Refusal("orders", "full")), held, held);
+        assertFinds("topic-refused", "log-pinned", "disk-nearly-full");
+        assertTrue(lines().get(1).endsWith("ringmq admin finalize"), lines().get(1));
+    }
+
+    @Test
+    void aFollowerThatCannotWriteAPackIsFound() {
+        nodes.get(2).packProblem = "the disk lacks 8MiB";
+        assertFinds("packs-failing");
     }
 
     @Test

@@ -155,7 +155,8 @@ class StatusReportTest {
                                 null,
                                 null,
                                 backup,
-                                archive))
+                                archive,
+                                new ReplicaStatusBody.PacksView(3 << 20, 0, "the disk lacks 8MiB")))
                         .map(status -> new ReplicaReport(status.nodeId(), status, null))
                         .toList());
     }
@@ -170,9 +171,12 @@ class StatusReportTest {
                       in r (n0, n1), s (n0, n1)
                     WARNING: skip with --ring r
                       in r (n0, n1)
+                    WARNING: a pack cannot be written or repaired: the disk lacks 8MiB
+                      in r (n0, n1), s (n0, n1)
                     WARNING: skip with --ring s
                       in s (n0, n1)
                 """, table.substring(table.indexOf("    WARNING"), table.indexOf("    release")));
+        assertTrue(table.contains("    packs: 3 MiB"), table);
     }
 
     private static ReplicaReport upgraded(ReplicaReport replica) {
