@@ -72,7 +72,13 @@ public class QueueIndexBenchmark {
         try (StateBatch batch = store.newBatch()) {
             for (int record = 0; record < RECORDS_PER_FRAME; record++) {
                 IndexedMessage message = new IndexedMessage(messages * MESSAGE_BYTES, MESSAGE_BYTES, 0, messages);
-                index.append(batch, TOPIC_ID, (int) (messages % queues), messages / queues, List.of(message));
+                index.append(
+                        batch,
+                        TOPIC_ID,
+                        (int) (messages % queues),
+                        messages / queues,
+                        messages / queues * MESSAGE_BYTES,
+                        List.of(message));
                 messages++;
             }
             store.write(batch, ++appliedIndex);
