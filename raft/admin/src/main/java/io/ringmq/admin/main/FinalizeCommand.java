@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
         description = {
             "Completes an upgrade: raises the feature level of the rings, if all their members run and"
                     + " support it.",
-            "From then on an older release cannot open their data. The level is never lowered."
+            "From then on an older release cannot open their data. The level is never lowered.",
+            "Before level 6 it lists the groups without consumers that have a backlog."
         })
 final class FinalizeCommand implements Callable<Integer> {
     private final CommandContext context;
@@ -61,6 +62,12 @@ final class FinalizeCommand implements Callable<Integer> {
             // No ring is raised unless all can be. The rings share their nodes, so raising one prevents a downgrade of
             // all.
             rings.forEach(ringStatus -> requestRaise(admin, ringStatus, true));
+            List<String> startKeeping = rings.stream()
+                    .filter(ringStatus -> leaderRelease(ringStatus).level() < AbandonedGroups.LEVEL
+                            && targetLevel(ringStatus) >= AbandonedGroups.LEVEL)
+                    .map(RingStatus::name)
+                    .toList();
+            AbandonedGroups.describe(startKeeping, admin::sendToLeader).forEach(context.progress(output));
             if (!dryRun
                     && rings.stream()
                             .anyMatch(ringStatus -> targetLevel(ringStatus)
