@@ -67,7 +67,8 @@ final class MigrationOptions {
             names = "--abandon",
             paramLabel = "GROUP",
             split = ",",
-            description = "groups, or TOPIC@GROUP, whose unconsumed messages may be left on the old brokers")
+            description =
+                    "groups, or TOPIC@GROUP, that get no offsets on the rings, and whose unconsumed messages may be left behind")
     private List<String> abandoned = new ArrayList<>();
 
     /** The body of a migration step. */

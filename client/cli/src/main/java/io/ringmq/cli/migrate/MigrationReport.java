@@ -90,7 +90,7 @@ final class MigrationReport {
                                 + ".");
     }
 
-    void switched(List<TopicResult> outcomes) {
+    void switched(List<TopicResult> outcomes, List<Finding> warnings) {
         List<TopicResult> problemsFirst = outcomes.stream()
                 .sorted(Comparator.comparing(TopicResult::completed)
                         .thenComparing(outcome -> outcome.state() != MigrationState.CLOSED)
@@ -101,6 +101,7 @@ final class MigrationReport {
                 problemsFirst,
                 List.of("name", "state", "ordered", "reason"),
                 outcome -> row(outcome.topic(), outcome.state().toString(), outcome.ordered(), outcome.remark()));
+        findings(warnings);
         long arrived = outcomes.stream().filter(TopicResult::completed).count();
         json.with("done", arrived == outcomes.size());
         long moved = outcomes.stream()

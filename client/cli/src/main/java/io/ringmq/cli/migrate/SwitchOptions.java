@@ -1,6 +1,7 @@
 package io.ringmq.cli.migrate;
 
 import io.ringmq.cli.migrate.decision.Direction;
+import io.ringmq.cli.migrate.decision.Finding;
 import io.ringmq.cli.migrate.step.StatusStep;
 import io.ringmq.cli.migrate.step.SwitchStep;
 import io.ringmq.cli.migrate.step.SwitchStep.TopicResult;
@@ -46,13 +47,14 @@ final class SwitchOptions {
             throw CliException.usage("name the topics, or give --all");
         }
         options.requireNotSkipped(topics);
-        List<TopicResult> outcomes = options.run(
-                session,
-                force,
-                (context, choices) -> new SwitchStep(
-                                context, choices, direction, wait.toMillis(), routeInterval.toMillis())
-                        .run(topics));
-        new MigrationReport(session.output()).switched(outcomes);
+        List<Finding> warnings = new ArrayList<>();
+        List<TopicResult> outcomes = options.run(session, force, (context, choices) -> {
+            SwitchStep step = new SwitchStep(context, choices, direction, wait.toMillis(), routeInterval.toMillis());
+            List<TopicResult> results = step.run(topics);
+            warnings.addAll(step.warnings());
+            return results;
+        });
+        new MigrationReport(session.output()).switched(outcomes, warnings);
         if (direction == Direction.BACK) {
             BacklogReport left = options.run(
                     session,

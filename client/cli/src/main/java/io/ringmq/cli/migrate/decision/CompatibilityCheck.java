@@ -37,6 +37,7 @@ public final class CompatibilityCheck {
             Leftovers.blindSpotsOf(broker)
                     .forEach(text -> findings.add(Finding.warning("broker " + broker.name(), text)));
         }
+        findings.addAll(IdleReaders.of(inventory));
         return List.copyOf(findings);
     }
 

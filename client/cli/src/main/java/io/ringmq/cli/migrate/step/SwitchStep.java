@@ -2,6 +2,7 @@ package io.ringmq.cli.migrate.step;
 
 import io.ringmq.cli.migrate.decision.Direction;
 import io.ringmq.cli.migrate.decision.Finding;
+import io.ringmq.cli.migrate.decision.IdleReaders;
 import io.ringmq.cli.migrate.decision.MigrationInventory;
 import io.ringmq.cli.migrate.decision.MigrationState;
 import io.ringmq.cli.migrate.decision.OperatorChoices;
@@ -51,6 +52,7 @@ public final class SwitchStep {
     private final long settleMs;
     private final Map<String, TopicProgress> pending = new TreeMap<>();
     private final Map<String, TopicResult> outcomes = new TreeMap<>();
+    private List<Finding> warnings = List.of();
 
     /** The groups that read the pending topics; null for all groups. */
     private @Nullable Set<String> relevantGroups;
@@ -119,6 +121,11 @@ public final class SwitchStep {
         return List.copyOf(outcomes.values());
     }
 
+    /** Returns the groups without consumers, if the last run has copied offsets. */
+    public List<Finding> warnings() {
+        return warnings;
+    }
+
     private List<BrokerNodes> begin(ClusterSnapshot snapshot, List<String> topics) {
         MigrationInventory inventory = snapshot.inventory();
         Stream.of(topics, choices.ordered(), choices.unordered())
@@ -128,6 +135,9 @@ public final class SwitchStep {
                 : topics.stream().map(inventory::placement).toList();
         PrepareStep.Result prepared =
                 direction == Direction.BACK ? null : new PrepareStep(context, choices).run(snapshot);
+        if (prepared != null && prepared.written().getOrDefault("offsets", 0L) > 0) {
+            warnings = IdleReaders.of(inventory);
+        }
         for (TopicPlacement topic : chosen) {
             if (prepared != null && prepared.stopped()) {
                 outcomes.put(

@@ -46,6 +46,45 @@ class PrepareStepTest {
     }
 
     @Test
+    void aGroupWithoutConsumersIsNamedAndCanBeLeftOut() {
+        clusters.a.topic("t", 1, 6).topic("former", 1, 6).group("dead").group("live");
+        clusters.a.commit("t", "dead", 0, 0);
+        clusters.a.commit("t", "live", 0, 0);
+        clusters.a.commit("former", "live", 0, 0);
+        clusters.consumer("live", "t", group -> {});
+        List<Finding> planned =
+                MigrationPlan.of(clusters.context, OperatorChoices.NONE).findings();
+        assertEquals(List.of("dead", "former@live"), offeredToAbandon(planned));
+
+        assertEquals(List.of(), offeredToAbandon(abandoning("dead", "former@live")));
+        assertEquals(-1, clusters.ring.committed("t", "dead", 0));
+        assertEquals(0, clusters.ring.committed("t", "live", 0));
+    }
+
+    @Test
+    void aSwitchThatForgetsTheOptionSaysSoAndALaterStepNamesTheCure() {
+        clusters.a.topic("t", 1, 6).group("dead").commit("t", "dead", 0, 0);
+        assertEquals(List.of(), offeredToAbandon(abandoning("dead")));
+        SwitchStep step = new SwitchStep(clusters.context, OperatorChoices.NONE, Direction.TO_RINGS, 20_000, 3_000);
+        step.run(List.of("t"));
+        assertEquals(List.of("dead"), offeredToAbandon(step.warnings()));
+        assertTrue(abandoning("dead").toString().contains("run 'ringmq group delete dead'"));
+    }
+
+    private List<Finding> abandoning(String... groups) {
+        OperatorChoices choices = new OperatorChoices(Set.of(), Set.of(), Set.of(), Set.of(groups), false);
+        return new PrepareStep(clusters.context, choices).run().findings();
+    }
+
+    private static List<String> offeredToAbandon(List<Finding> findings) {
+        return findings.stream()
+                .map(Finding::text)
+                .filter(text -> text.contains("for ever"))
+                .map(text -> text.substring(text.indexOf("--abandon ") + "--abandon ".length()))
+                .toList();
+    }
+
+    @Test
     void aConsumerThatCommitsMeanwhileWins() {
         clusters.a.topic("t", 1, 6).group("g").commit("t", "g", 0, 7);
         clusters.beforeRequest = request -> {
