@@ -342,7 +342,7 @@ Resources:
       Statistic: Maximum
       Period: 60
       EvaluationPeriods: 5
-      # At 85 % or more the broker deletes the oldest messages, even if they are unread.
+      # The broker keeps finished messages below 75 %, so more means a backlog. At 85 % expired groups lose theirs, and at 90 % sends are refused.
       Threshold: 80
       ComparisonOperator: GreaterThanThreshold
       AlarmActions: [!Ref AlarmTopic]

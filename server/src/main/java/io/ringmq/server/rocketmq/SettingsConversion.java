@@ -197,11 +197,16 @@ public final class SettingsConversion {
         long smallest = Math.max(
                 8 << 20, conf.number("maxMessageSize", 1 << 10, 15 << 20).orElse(0L) + (1 << 20));
         take("mappedFileSizeCommitLog", "segmentBytes", conf.number("mappedFileSizeCommitLog", smallest, 2L << 30));
-        takeNumber("fileReservedTime", 1, 87_600);
+        Optional<Long> hours = conf.number("fileReservedTime", 1, 87_600);
+        String asRocketMq =
+                "To delete unconsumed messages at that age too, as RocketMQ does, run `ringmq setting change defaultTopicRetention="
+                        + hours.orElse(72L) + "h`";
+        comment("fileReservedTime applies only to messages that no group needs. " + asRocketMq + ".");
+        take("fileReservedTime", hours, "for the messages that no group needs. " + asRocketMq);
         take(
                 "deleteWhen",
-                "deleteWhen",
-                conf.text("deleteWhen", "(?:" + HOUR + "(?:;|$))++", "a list of hours such as 04;16"));
+                conf.text("deleteWhen", "(?:" + HOUR + "(?:;|$))++", "a list of hours such as 04;16"),
+                "for the messages that no group needs");
     }
 
     /** Converts the disk thresholds, within the bounds that RocketMQ applies silently. */
@@ -211,22 +216,36 @@ public final class SettingsConversion {
         boolean deletesRecent = conf.flag("cleanFileForciblyEnable").orElse(true);
         Optional<Long> forced = deletesRecent ? conf.number(forcibly, 30, 85) : Optional.of(100L);
         if (!deletesRecent) {
-            conf.decide("cleanFileForciblyEnable", Verdict.TAKEN, forcibly + "=100");
+            conf.decide(
+                    "cleanFileForciblyEnable",
+                    Verdict.TAKEN,
+                    forcibly + "=100, so that even an expired group keeps its backlog on a full disk");
             conf.decide(forcibly, Verdict.NOT_NEEDED, "cleanFileForciblyEnable=false switches it off");
         }
-        conf.decide("cleanFileForciblyEnable", Verdict.NOT_NEEDED, "a ring does so above " + forcibly);
-        take(forcibly, forcibly, forced);
+        conf.decide(
+                "cleanFileForciblyEnable",
+                Verdict.NOT_POSSIBLE,
+                "a full disk refuses sends, and gives up only what expired groups need. To drop unconsumed messages"
+                        + " instead, give a topic `--size-limit SIZE --when-full drop-oldest`");
+        take(
+                forcibly,
+                forced,
+                "above which a node with room takes over and expired groups lose their backlogs; other groups lose nothing");
         Optional<Long> used = conf.number(expired, 10, 95);
         long limit = forced.orElse(85L);
-        if (used.orElse(75L) > limit) {
-            conf.decide(
-                    expired,
-                    Verdict.TAKEN,
-                    expired + "=" + limit + ", since " + forcibly + " deletes segments of any age from there on");
-            used = Optional.of(limit);
-        }
-        take(expired, expired, used);
-        takeNumber("diskSpaceWarningLevelRatio", 35, 90);
+        take(
+                expired,
+                used.orElse(75L) > limit ? Optional.of(limit) : used,
+                "above which messages that all their groups have finished are deleted at any age; it is at most "
+                        + forcibly);
+        String warning = "diskSpaceWarningLevelRatio";
+        take(warning, conf.number(warning, 35, 90), "above which the topics that hold the most refuse sends");
+    }
+
+    /** Converts a key that has the same name and another meaning. */
+    private void take(String key, Optional<?> value, String meaning) {
+        value.ifPresent(given -> conf.decide(key, Verdict.TAKEN, key + "=" + given + ", " + meaning));
+        take(key, key, value);
     }
 
     private void takeNumber(String key, long min, long max) {

@@ -1,7 +1,5 @@
 package io.ringmq.broker.admin;
 
-import io.ringmq.server.admin.ReplicaTimings.Latency;
-import io.ringmq.server.admin.ReplicaStatusBody.SnapshotView;
 import io.ringmq.broker.archive.ArchiveFeature;
 import io.ringmq.broker.backup.BackupFeature;
 import io.ringmq.broker.cluster.RingIdentity;

@@ -15,7 +15,7 @@ public final class UnsupportedRequests {
     private static final Map<Integer, String> ALTERNATIVES = Map.ofEntries(
             Map.entry(
                     RequestCode.DELETE_EXPIRED_COMMITLOG,
-                    "each node deletes by its own settings fileReservedTime, maxLogBytes and diskMaxUsedSpaceRatio"),
+                    "the ring deletes by itself what nobody needs; to delete more, lower fileReservedTime or run 'ringmq topic purge'"),
             Map.entry(
                     RequestCode.GET_BROKER_HA_STATUS,
                     "replicas follow by Raft: raft-admin status shows how far each of them is"),
@@ -47,7 +47,7 @@ public final class UnsupportedRequests {
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                     "request code " + code + " is not supported, on purpose: " + alternative);
         }));
-        nothingToDo(table, RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, "the queue index is trimmed together with the log");
+        nothingToDo(table, RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, "the ring trims the queue index by itself");
         nothingToDo(table, RequestCode.CLEAN_UNUSED_TOPIC, "a topic's queues are removed together with the topic");
     }
 

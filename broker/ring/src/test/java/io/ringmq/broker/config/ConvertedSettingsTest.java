@@ -82,6 +82,10 @@ class ConvertedSettingsTest {
             maxMessageSize=104857600                    | NOT_POSSIBLE | maxMessageBytes=15728640
             diskMaxUsedSpaceRatio=88                    | TAKEN        | diskMaxUsedSpaceRatio=85
             cleanFileForciblyEnable=false               | TAKEN        | diskSpaceCleanForciblyRatio=100
+            cleanFileForciblyEnable=true                | NOT_POSSIBLE | diskSpaceCleanForciblyRatio=null
+            diskSpaceCleanForciblyRatio=80              | TAKEN        | diskSpaceCleanForciblyRatio=80
+            diskSpaceWarningLevelRatio=88               | TAKEN        | diskSpaceWarningLevelRatio=88
+            deleteWhen=02                               | TAKEN        | deleteWhen=02
             flushDiskType=SYNC_FLUSH                    | TAKEN        | flush=sync
             brokerId=0                                  | NOT_NEEDED   | flush=async
             brokerId=0                                  | NOT_NEEDED   | autoCreateTopicEnable=true
@@ -107,6 +111,14 @@ class ConvertedSettingsTest {
                 result.findings().stream().map(Finding::verdict).toList());
         String key = setting.substring(0, setting.indexOf('='));
         assertEquals(setting, key + "=" + accepted(result).get(key));
+    }
+
+    @Test
+    void theWayToRocketMqsRetentionIsNamedEvenIfTheOldFileHasItsDefault() {
+        String finding =
+                SettingsConversion.of("fileReservedTime=48").findings().get(0).text();
+        assertTrue(finding.contains("ringmq setting change defaultTopicRetention=48h"), finding);
+        assertTrue(SettingsConversion.of("brokerId=0").file().contains("defaultTopicRetention=72h"));
     }
 
     @Test
