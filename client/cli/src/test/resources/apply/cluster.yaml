@@ -2,12 +2,15 @@ settings:
   fileReservedTime: 2d
   deleteWhen: 4;16
   maxLogBytes: 10GiB
+  defaultTopicRetention: 30d
   autoCreateTopicEnable: false
 topics:
   orders:
     queues: 4
     type: fifo
     retention: 1d
+    sizeLimit: 2GiB
+    whenFull: drop-oldest
     attributes:
       deduplication: true
     quota: {messagesIn: 1000, bytesIn: 10MiB}

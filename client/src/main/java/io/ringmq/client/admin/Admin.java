@@ -8,7 +8,7 @@ import java.util.List;
  *
  * <p>Every call blocks. It sends its requests to all rings that the nameservers know at that moment, follows leader
  * changes, and waits for elections. It throws an {@link AdminException} unless every ring responds, so a result is
- * never partial.
+ * never partial. Only the reports of storage and losses name such rings as unknown instead.
  *
  * <p>Each ring applies a change independently. If a change fails in some rings, the exception names the rings that
  * applied it, and repeating the call completes it.
@@ -19,6 +19,7 @@ public final class Admin implements AutoCloseable {
     private final TableAdmin tables;
     private final Groups groups;
     private final Backlogs backlogs;
+    private final Losses losses;
     private final Users users;
     private final Quotas quotas;
     private final Messages messages;
@@ -31,6 +32,7 @@ public final class Admin implements AutoCloseable {
         tables = new TableAdmin(cluster);
         groups = new Groups(cluster);
         backlogs = new Backlogs(cluster);
+        losses = new Losses(cluster);
         users = new Users(cluster);
         quotas = new Quotas(cluster);
         messages = new Messages(cluster);
@@ -55,7 +57,7 @@ public final class Admin implements AutoCloseable {
         return cluster.rocketMqBrokers();
     }
 
-    /** Returns the size of each ring's log and disk. */
+    /** Returns the size of each ring's log and disk. {@link Topics#storage} tells what fills them. */
     public List<RingStorage> storage() {
         return List.copyOf(cluster.each(RingStorage::read).all().values());
     }
@@ -80,6 +82,11 @@ public final class Admin implements AutoCloseable {
     /** Returns the queries for the messages that groups still need, and that a deletion or change would drop. */
     public Backlogs backlogs() {
         return backlogs;
+    }
+
+    /** Returns the operations on the records of deleted messages that a group still needed. */
+    public Losses losses() {
+        return losses;
     }
 
     /** Returns the operations on users and their rights. */

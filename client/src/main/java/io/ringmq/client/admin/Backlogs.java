@@ -1,15 +1,20 @@
 package io.ringmq.client.admin;
 
 import io.ringmq.remoting.body.BacklogBody;
+import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
+import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Finds the groups that still need messages, including expired groups and those without settings. A call fails unless
@@ -35,30 +40,41 @@ public final class Backlogs {
 
     /** Returns what deleting a group would drop: its backlogs, retries and dead letters. */
     public BacklogReport ofGroup(String group) {
-        NameChecks.group(group);
+        NameChecks.groupOrId(group);
         return read(ring -> BacklogRules.ofGroup(group, true));
     }
 
-    /** Returns what {@link Topics#change} would drop at once, through fewer queues, a shorter retention or {@code archive.skip}. */
+    /**
+     * Returns what {@link Topics#change} would drop at once, through fewer queues, a shorter retention, a size limit or {@code archive.skip}.
+     *
+     * @throws IllegalArgumentException if the options do not suit the topic
+     */
     public BacklogReport ofChange(String topic, TopicOptions options) {
         NameChecks.topic(topic);
         Objects.requireNonNull(options, "the options are null");
-        return read(ring ->
-                Topics.config(ring, topic)
-                        .flatMap(before -> BacklogRules.ofChange(before, options.apply(before)))
-                        .stream()
-                        .toList());
+        Map<String, TopicConfig> configs = new HashMap<>();
+        cluster.each(ring -> Topics.config(ring, topic))
+                .all()
+                .forEach((ring, config) -> config.ifPresent(before -> {
+                    var unused = TopicRules.change(before, options::apply);
+                    configs.put(ring.name(), before);
+                }));
+        return read(ring -> Stream.ofNullable(configs.get(ring.name()))
+                .flatMap(before -> BacklogRules.ofChange(before, options.apply(before)).stream())
+                .toList());
     }
 
-    /**
-     * Returns what raising {@code fileReservedTime} would put at risk: the backlogs of the topics that would not be archived
-     * any more, because the log would be kept as long as their own retention.
-     */
-    public BacklogReport ofLogRetention(Duration retention) {
-        return read(ring -> List.of(BacklogRules.ofLogRetention(retention.toMillis())));
+    /** Returns the backlogs of the topics to which the setting {@code defaultTopicRetention} applies. */
+    public BacklogReport withDefaultRetention() {
+        return read(ring -> List.of(BacklogRules.WITH_DEFAULT_RETENTION));
     }
 
-    private BacklogReport read(Function<RingAdminClient, List<ListBacklogsHeader>> queries) {
+    /** Returns what a new {@code defaultTopicRetention} would drop at once. */
+    public BacklogReport ofDefaultRetention(Duration retention) {
+        return read(ring -> List.of(BacklogRules.ofDefaultRetention(retention.toMillis())));
+    }
+
+    BacklogReport read(Function<RingAdminClient, List<ListBacklogsHeader>> queries) {
         List<List<BacklogBody>> rows = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         cluster.each(ring -> BacklogRules.read(queries.apply(ring), request -> query(ring, request)))

@@ -176,10 +176,12 @@ public final class Groups {
      * Deletes a group with its offsets, pending retries and dead letters. Stop its consumers first, because they would
      * create it again.
      *
+     * @param group its name, or the id under which a {@link Backlog} lists an expired group. An id needs feature level 6, and
+     *     deletes only the offsets that the group has left
      * @return false if no ring had the group
      */
     public boolean delete(String group) {
-        NameChecks.group(group);
+        NameChecks.groupOrId(group);
         RingResults<Boolean> known = cluster.each(ring -> exists(ring, group));
         // A ring of an earlier release does not find an expired group, although it still stores its offsets.
         boolean anywhere = known.values().containsValue(true);
@@ -196,7 +198,7 @@ public final class Groups {
      * find an expired group.
      */
     public boolean exists(String group) {
-        NameChecks.group(group);
+        NameChecks.groupOrId(group);
         RingResults<Boolean> known = cluster.each(ring -> exists(ring, group));
         if (known.values().containsValue(true)) {
             return true;

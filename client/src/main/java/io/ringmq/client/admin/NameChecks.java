@@ -28,6 +28,13 @@ final class NameChecks {
         throwIfInvalid(GroupNames.reasonInvalid(Objects.requireNonNull(name, "the group is null")));
     }
 
+    /** Like {@link #group}, but also accepts the id of an expired group. */
+    static void groupOrId(String name) {
+        if (!GroupNames.isExpiredId(Objects.requireNonNull(name, "the group is null"))) {
+            group(name);
+        }
+    }
+
     static void user(String name) {
         UserBody.requireName(Objects.requireNonNull(name, "the user is null"));
     }

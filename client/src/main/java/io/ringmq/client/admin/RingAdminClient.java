@@ -91,6 +91,15 @@ final class RingAdminClient {
         return call(request, LeaderCalls.UNAVAILABLE);
     }
 
+    /** Sends a query, and throws unless it has succeeded, the ring lacks the topic, or its release lacks the request. */
+    Command queryIfSupported(Command request) {
+        Command response = query(request);
+        return response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                        || response.code() == ResponseCode.TOPIC_NOT_EXIST
+                ? response
+                : successful(response);
+    }
+
     /** Returns the body of a successful response, or empty if the ring does not have the resource. */
     Optional<ByteBuffer> find(Command request) {
         Command response = query(request);

@@ -86,7 +86,11 @@ final class RingExecutor implements AutoCloseable {
 
     /** Returns the ring with the given name, such as the one that a message was found in. */
     RingAdminClient ring(String name) {
-        return rings().stream()
+        return find(rings(), name);
+    }
+
+    private static RingAdminClient find(List<RingAdminClient> rings, String name) {
+        return rings.stream()
                 .filter(ring -> ring.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
@@ -102,6 +106,12 @@ final class RingExecutor implements AutoCloseable {
     /** Runs a task in every ring. */
     <T> RingResults<T> each(Function<RingAdminClient, T> task) {
         return each(rings(), task, Map.of());
+    }
+
+    /** Runs a task in the named rings. Throws before it starts if one of them is not listed. */
+    <T> RingResults<T> each(Collection<String> names, Function<RingAdminClient, T> task) {
+        List<RingAdminClient> all = rings();
+        return each(names.stream().distinct().map(name -> find(all, name)).toList(), task, Map.of());
     }
 
     /** Runs a task in the rings of the cluster that were not selected. */

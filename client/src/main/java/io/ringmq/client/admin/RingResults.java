@@ -90,6 +90,16 @@ record RingResults<T>(Map<RingAdminClient, T> values, Map<RingAdminClient, Admin
         return new RingResults<>(found(results, kind, name), results.failures);
     }
 
+    /** Returns the results by ring name, which are empty for the rings that are unavailable. Throws for other failures. */
+    static <V> Map<String, Optional<V>> orUnknown(RingResults<Optional<V>> results) {
+        Map<String, Optional<V>> all = new LinkedHashMap<>();
+        Map<RingAdminClient, AdminException> refusals = new LinkedHashMap<>(results.failures);
+        refusals.values().removeIf(failure -> failure.reason() == Reason.UNAVAILABLE);
+        results.failures.keySet().forEach(ring -> all.put(ring.name(), Optional.empty()));
+        new RingResults<>(results.values, refusals).all().forEach((ring, value) -> all.put(ring.name(), value));
+        return all;
+    }
+
     private AdminException failure(List<String> done, String consequence) {
         Map<String, List<RingAdminClient>> byText = new LinkedHashMap<>();
         failures.forEach((ring, failure) -> byText.computeIfAbsent(

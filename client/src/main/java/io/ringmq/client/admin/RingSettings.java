@@ -41,8 +41,8 @@ public final class RingSettings {
 
     /**
      * Changes {@linkplain RingSetting#live live} settings in every ring. The values take effect at once, override the
-     * nodes' own settings, and survive restarts. A ring changes either all of them or none. A shorter retention
-     * permanently deletes messages.
+     * nodes' own settings, and survive restarts. A ring changes either all of them or none. A shorter {@code
+     * defaultTopicRetention} permanently deletes messages, even those that a group needs.
      *
      * @param values the new values by key, written as in a settings file
      * @throws AdminException with {@link Reason#REFUSED} if a key is not live, or a value is invalid

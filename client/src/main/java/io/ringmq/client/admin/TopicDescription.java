@@ -25,7 +25,7 @@ public record TopicDescription(
     /**
      * The space that a topic takes. A value is null if a ring has not reported it.
      *
-     * @param localBytes an estimate of its messages' size on one replica of each ring
+     * @param localBytes its messages' size on one replica of each ring
      * @param archivedBytes the compressed size of its archive, which may have some of the same messages
      */
     public record Size(@Nullable Long localBytes, @Nullable Long archivedBytes) {

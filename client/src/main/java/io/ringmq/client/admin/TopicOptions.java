@@ -4,6 +4,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,7 +76,7 @@ public final class TopicOptions {
 
     /**
      * Returns a copy that sets how long the topic keeps its messages, rounded up to seconds. Older messages are removed
-     * at once and for good. A period above the ring's {@code fileReservedTime} needs an object store on the brokers.
+     * at once and for good, even if a group needs them. A period above the ring's {@code fileReservedTime} needs an object store on the brokers.
      *
      * @throws IllegalArgumentException if the period is not positive, or longer than 36,500 days
      */
@@ -100,9 +101,36 @@ public final class TopicOptions {
                 : withAttribute(LiteTopics.EXPIRATION, Long.toString(minutes));
     }
 
-    /** Returns a copy that gives the topic the retention of its ring. */
+    /** Returns a copy that removes the topic's own retention. Needed messages then stay, unless the ring has a {@code defaultTopicRetention}. */
     public TopicOptions withDefaultRetention() {
         return withAttributes(attributes -> TopicRetention.with(attributes, null));
+    }
+
+    /**
+     * Returns a copy that limits the size of the topic's messages in each ring. It needs feature level 6. Compacted and archived topics cannot have a
+     * limit.
+     *
+     * @throws IllegalArgumentException if the size is below 1 MiB
+     */
+    public TopicOptions withSizeLimit(long bytes) {
+        String problem = TopicSizeLimit.problem(Map.of(TopicSizeLimit.ATTRIBUTE, Long.toString(bytes)));
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        return withAttribute(TopicSizeLimit.ATTRIBUTE, Long.toString(bytes));
+    }
+
+    /** Returns a copy that removes the size limit, together with the choice of {@link #withWhenFull}. */
+    public TopicOptions withoutSizeLimit() {
+        return withoutAttribute(TopicSizeLimit.ATTRIBUTE).withoutAttribute(TopicSizeLimit.WHEN_FULL);
+    }
+
+    /** Returns a copy that sets what the topic does at its size limit. */
+    public TopicOptions withWhenFull(WhenFull action) {
+        return switch (action) {
+            case REFUSE -> withoutAttribute(TopicSizeLimit.WHEN_FULL);
+            case DROP_OLDEST -> withAttribute(TopicSizeLimit.WHEN_FULL, TopicSizeLimit.DROP_OLDEST);
+        };
     }
 
     /**

@@ -3,10 +3,12 @@ package io.ringmq.client.admin;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -44,6 +46,18 @@ public record TopicSettings(
     public Optional<Duration> retention() {
         long ms = TopicRetention.parse(attributes.get(TopicRetention.ATTRIBUTE));
         return ms == TopicRetention.NONE ? Optional.empty() : Optional.of(Duration.ofMillis(ms));
+    }
+
+    /** Returns the most bytes that the topic's messages may take in the ring, or empty if there is no limit. */
+    public OptionalLong sizeLimit() {
+        TopicSizeLimit limit = TopicSizeLimit.of(attributes);
+        return limit == null ? OptionalLong.empty() : OptionalLong.of(limit.bytes());
+    }
+
+    /** Returns what the topic does at its size limit. */
+    public WhenFull whenFull() {
+        TopicSizeLimit limit = TopicSizeLimit.of(attributes);
+        return limit != null && limit.dropsOldest() ? WhenFull.DROP_OLDEST : WhenFull.REFUSE;
     }
 
     /** Returns a human-readable summary, such as {@code 8 queues, read and write, deduplication=true}. */

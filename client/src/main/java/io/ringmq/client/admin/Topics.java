@@ -2,6 +2,8 @@ package io.ringmq.client.admin;
 
 import io.ringmq.client.admin.AdminException.Reason;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.BacklogRules;
+import io.ringmq.remoting.cluster.StorageRules;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.EpochFields;
 import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The operations on the topics of a cluster. Calls behave as {@link Admin} describes. This class is thread-safe. */
 public final class Topics {
@@ -81,6 +84,25 @@ public final class Topics {
                                         .map(TopicDescription.QueueRange::of)
                                         .toList(),
                                 TopicDescription.Size.of(pages.get(0).object("row")))));
+    }
+
+    /**
+     * Returns the size of each topic that has messages on the disks, and who holds them. It includes retry, dead-letter and system
+     * topics. A ring that does not respond is named as unknown.
+     */
+    public StorageReport storage() {
+        return readStorage(null);
+    }
+
+    /** Like {@link #storage()}, for one topic. The report has no topic if no responding ring has it. */
+    public StorageReport storage(String topic) {
+        NameChecks.existingTopic(topic);
+        return readStorage(topic);
+    }
+
+    private StorageReport readStorage(@Nullable String topic) {
+        return StorageReport.of(StorageRules.totals(
+                RingResults.orUnknown(cluster.each(ring -> StorageRules.read(topic, ring::queryIfSupported)))));
     }
 
     /** Creates a topic with the default settings, as {@link #create(String, TopicOptions)} does. */
@@ -246,6 +268,55 @@ public final class Topics {
                 .changed()
                 .forEach((ring, settings) -> after.put(ring.name(), settings));
         return Collections.unmodifiableMap(after);
+    }
+
+    /**
+     * Returns what a purge would delete now, without changing anything.
+     *
+     * @throws AdminException with {@link Reason#NOT_FOUND} if no ring has the topic, or with {@link Reason#REFUSED} if it is compacted
+     */
+    public Purge previewPurge(String topic) {
+        NameChecks.existingTopic(topic);
+        Map<String, Long> positions = new TreeMap<>();
+        RingResults.allFound(cluster.each(ring -> logEnd(ring, topic)), "topic", topic)
+                .forEach((ring, position) -> positions.put(ring.name(), position));
+        return new Purge(topic, positions, new Backlogs(cluster).read(ring -> List.of(BacklogRules.ofPurge(topic))));
+    }
+
+    /** Returns the end of the log of a ring that has a topic. */
+    private static Optional<Long> logEnd(RingAdminClient ring, String topic) {
+        return isCompacted(ring, topic).map(compacted -> {
+            if (compacted) {
+                throw new AdminException(
+                        Reason.REFUSED, "a compacted topic cannot be purged; delete its keys, or delete the topic");
+            }
+            return StorageRules.read(topic, ring::queryIfSupported)
+                    .orElseThrow(() -> new AdminException(
+                            Reason.REFUSED,
+                            "a purge needs feature level 6; upgrade all nodes, and run 'ringmq admin finalize'"))
+                    .logEnd();
+        });
+    }
+
+    /** Deletes the messages that a topic has now, as {@link #purge(Purge)} does, and returns the unconsumed ones. */
+    public BacklogReport purge(String topic) {
+        Purge purge = previewPurge(topic);
+        purge(purge);
+        return purge.lost();
+    }
+
+    /**
+     * Deletes the messages that a topic had at the time of a preview, consumed or not. The rings record the {@linkplain Losses losses}. Later
+     * messages, waiting timed messages, open transactions and the retries in other topics stay.
+     */
+    public void purge(Purge preview) {
+        Map<String, Long> positions =
+                Objects.requireNonNull(preview, "the preview is null").positions();
+        var unused = cluster.each(
+                        positions.keySet(),
+                        ring -> StorageRules.purge(
+                                preview.topic(), Objects.requireNonNull(positions.get(ring.name())), ring::change))
+                .changed();
     }
 
     /**

@@ -19,8 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeNode implements AutoCloseable {
     private static final int[] CODES = {
         10, 11, 14, 15, 17, 25, 29, 30, 31, 33, 34, 35, 36, 37, 38, 41, 42, 46, 105, 106, 207, 215, 222, 310, 320, 325,
-        351, 370, 3001, 3004, 3005, 3010, 9131, 9143, 9147, 9148, 9157, 9201, 9202, 9203, 9204, 9205, 9206, 200050,
-        200051, 200053, 200054
+        351, 370, 3001, 3004, 3005, 3010, 9131, 9143, 9147, 9148, 9157, 9201, 9202, 9203, 9204, 9205, 9206, 9231, 9232,
+        9233, 9234, 9235, 200050, 200051, 200053, 200054
     };
 
     private final EventLoops loops = new EventLoops("fake", 1);

@@ -58,16 +58,22 @@ public record Holder(String group, Kind kind, long bytes, long ageMs) {
 
     /** Returns what an operator can do to free the messages of a topic that this holder keeps. */
     public String cure(String topic) {
-        String purge = "delete them with 'ringmq topic purge " + topic + "'";
+        String purge = "delete the messages with 'ringmq topic purge " + topic + "'";
+        String retention = "'ringmq topic change " + topic + " --retention TIME'";
         return switch (kind) {
             case CONNECTED -> "let the group catch up ('ringmq group explain " + group + "'), or " + purge;
-            case STOPPED, EXPIRED -> "start the group, or run 'ringmq group delete " + group + "' if it is abandoned";
-            case DEAD_LETTERS -> "resend or dismiss the dead letters, or " + purge;
-            case TRANSACTIONS -> "resume the transactions, or " + purge;
+            case STOPPED, EXPIRED ->
+                "start the group, run 'ringmq group delete " + group + "' if it is abandoned, or " + purge;
+            case DEAD_LETTERS ->
+                "run 'ringmq dead-letters resend " + group + " --all' or 'ringmq dead-letters dismiss " + group
+                        + " --all'";
+            case TRANSACTIONS ->
+                "read them with 'ringmq consume " + topic
+                        + "', resume those that matter with RocketMQ's DefaultMQAdminExt.resumeCheckHalfMessage, and "
+                        + purge;
             case DELAYED -> "wait until they are due";
-            case RETENTION -> "mend the archive ('ringmq admin status'), or shorten the topic's retention";
-            case BROADCASTING, UNREAD ->
-                "shorten their life with 'ringmq topic change " + topic + " --retention TIME', or " + purge;
+            case RETENTION -> "mend the archive ('ringmq admin status'), or shorten the retention with " + retention;
+            case BROADCASTING, UNREAD -> "keep them for less time with " + retention + ", or " + purge;
         };
     }
 }

@@ -8,6 +8,7 @@ import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -33,6 +34,10 @@ public final class BacklogRules {
     /** The query for all topics and groups. */
     public static final ListBacklogsHeader ALL = new ListBacklogsHeader(null, null, 0, null, false, null, null);
 
+    /** The query for the topics to which {@code defaultTopicRetention} applies. */
+    public static final ListBacklogsHeader WITH_DEFAULT_RETENTION =
+            new ListBacklogsHeader(null, null, 0, null, true, null, null);
+
     /** The messages of a topic that a group has not consumed, in all rings that were queried. */
     public record Total(String topic, String group, State state, long messages) {}
 
@@ -52,12 +57,19 @@ public final class BacklogRules {
         return page.withField(INCOMPLETE, "true");
     }
 
-    /**
-     * Returns the query for what a longer retention of the log puts at risk. The topics whose own retention it reaches
-     * are no longer archived, so a full disk or {@code maxLogBytes} then deletes their messages.
-     */
-    public static ListBacklogsHeader ofLogRetention(long retentionMs) {
-        return new ListBacklogsHeader(null, null, 0, null, false, null, retentionMs);
+    /** Returns the query that includes the backlogs which a setting puts at risk. Only the default retention endangers needed ones. */
+    public static ListBacklogsHeader ofSetting(BacklogRisk risk) {
+        return risk == BacklogRisk.ALL ? WITH_DEFAULT_RETENTION : ALL;
+    }
+
+    /** Returns the query for what a new {@code defaultTopicRetention} drops at once. */
+    public static ListBacklogsHeader ofDefaultRetention(long retentionMs) {
+        return new ListBacklogsHeader(null, null, TopicRules.MAX_QUEUES, retentionMs, true, null, null);
+    }
+
+    /** Returns the query for what a purge drops, which spares retries, timed messages and open transactions. */
+    public static ListBacklogsHeader ofPurge(String topic) {
+        return new ListBacklogsHeader(topic, null, TopicRules.MAX_QUEUES, null, false, null, 0L);
     }
 
     public static ListBacklogsHeader ofTopic(String topic) {
@@ -75,7 +87,8 @@ public final class BacklogRules {
         boolean shrinks = after.readQueueNums() < before.readQueueNums();
         boolean shortens = mayShortenRetention(before.attributes(), after.attributes());
         List<String> skipped = TopicRetention.newlySkipped(before.attributes(), after.attributes());
-        if (!shrinks && !shortens && skipped.isEmpty()) {
+        Long keptBytes = TopicSizeLimit.loweredTo(before.attributes(), after.attributes());
+        if (!shrinks && !shortens && skipped.isEmpty() && keptBytes == null) {
             return Optional.empty();
         }
         Long keptMs = shortens ? retentionMs(before.attributes(), after.attributes()) : null;
@@ -87,7 +100,7 @@ public final class BacklogRules {
                 keptMs,
                 shortens && keptMs == null,
                 skipped.isEmpty() ? null : String.join(" ", skipped),
-                null));
+                keptBytes));
     }
 
     /** Returns whether a change of attributes may shorten the retention. That of the ring may be shorter or longer than any. */

@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.GroupBodies.RetryPolicyBody.Exponential;
 import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
 import io.ringmq.remoting.header.GroupHeaders.GetSubscriptionGroupConfigHeader;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.TopicNames;
@@ -159,8 +160,15 @@ public final class GroupRules {
 
     /**
      * Returns the requests that delete a group, to be sent in order until one fails. The settings come first, so that a user who may not delete the group cannot delete its dead letters. The offsets come last, so that a repeated call still finds the group.
+     *
+     * @param group a name, or the id of an expired group, which stands only for the offsets that it left
      */
     public static List<Command> delete(String group, boolean withDeadLetters) {
+        Command offsets =
+                Command.request(RequestCode.DELETE_SUBSCRIPTIONGROUP, new DeleteSubscriptionGroupHeader(group, true));
+        if (GroupNames.isExpiredId(group)) {
+            return List.of(offsets);
+        }
         List<Command> requests = new ArrayList<>();
         requests.add(
                 Command.request(RequestCode.DELETE_SUBSCRIPTIONGROUP, new DeleteSubscriptionGroupHeader(group, false)));
@@ -168,8 +176,7 @@ public final class GroupRules {
             requests.add(TopicRules.delete(TopicNames.deadLetter(group)));
         }
         requests.add(TopicRules.delete(TopicNames.retry(group)));
-        requests.add(
-                Command.request(RequestCode.DELETE_SUBSCRIPTIONGROUP, new DeleteSubscriptionGroupHeader(group, true)));
+        requests.add(offsets);
         return requests;
     }
 }

@@ -8,6 +8,7 @@ import io.ringmq.remoting.header.TopicHeaders.GetTopicConfigHeader;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import java.util.List;
@@ -31,12 +32,20 @@ public final class TopicRules {
      */
     public static final String NEEDS_RETENTION = "a retention needs a later release of the broker";
 
+    /** Like {@link #NEEDS_RETENTION}, for a topic with a size limit. */
+    public static final String NEEDS_SIZE_LIMIT = "a size limit needs a later release of the broker";
+
     private static final int DEFAULT_QUEUES = 8;
     private static final String KEEP_ALIASES_IGNORED = "-" + TopicRetention.ATTRIBUTE;
 
     /** The values that mean the same as an absent attribute. */
-    private static final Map<String, String> DEFAULT_ATTRIBUTES =
-            Map.of(TopicConfig.DEDUPLICATION, "false", TopicConfig.CLEANUP_POLICY, "DELETE");
+    private static final Map<String, String> DEFAULT_ATTRIBUTES = Map.of(
+            TopicConfig.DEDUPLICATION,
+            "false",
+            TopicConfig.CLEANUP_POLICY,
+            "DELETE",
+            TopicSizeLimit.WHEN_FULL,
+            TopicSizeLimit.REFUSE);
 
     private TopicRules() {}
 
@@ -136,7 +145,7 @@ public final class TopicRules {
     /**
      * Returns the request that changes a topic in one ring. Callers build the requests for all rings before they send any.
      *
-     * @throws IllegalArgumentException if the options set more write queues than the topic has read queues
+     * @throws IllegalArgumentException if the options set more write queues than the topic has read queues, or a size limit that it cannot have
      */
     public static Command change(TopicConfig current, UnaryOperator<TopicConfig> options) {
         TopicConfig desired = options.apply(current);
@@ -146,6 +155,7 @@ public final class TopicRules {
                     + " queues for sending, of which consumers read " + desired.readQueueNums()
                     + "; give it more queues");
         }
+        requireValidSizeLimit(desired);
         // An attribute with a comma can only have been set by a list request. It is omitted, and the ring keeps it.
         Stream<String> set = desired.attributes().entrySet().stream()
                 .map(attribute -> "+" + attribute.getKey() + "=" + attribute.getValue())
@@ -154,11 +164,27 @@ public final class TopicRules {
                 .filter(name -> !desired.attributes().containsKey(name))
                 .map(name -> "-" + name);
         Stream<String> ignored = hasIgnoredAliases(current, desired) ? Stream.of(KEEP_ALIASES_IGNORED) : Stream.empty();
-        Stream<String> needs =
-                Stream.of(NEEDS_RETENTION).filter(item -> desired.attributes().containsKey(TopicRetention.ATTRIBUTE));
+        Stream<String> needs = Stream.of(
+                        Map.entry(TopicRetention.ATTRIBUTE, NEEDS_RETENTION),
+                        Map.entry(TopicSizeLimit.ATTRIBUTE, NEEDS_SIZE_LIMIT))
+                .filter(item -> desired.attributes().containsKey(item.getKey()))
+                .map(Map.Entry::getValue);
         return put(
                 desired,
                 Stream.of(set, removed, ignored, needs).flatMap(each -> each).collect(Collectors.joining(",")));
+    }
+
+    private static void requireValidSizeLimit(TopicConfig topic) {
+        String name = topic.topicName();
+        String problem = TopicSizeLimit.problem(topic.attributes());
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        if (TopicSizeLimit.of(topic.attributes()) != null
+                && (isCompacted(topic) || TopicNames.isRetry(name) || TopicNames.isDeadLetter(name))) {
+            throw new IllegalArgumentException(
+                    "compacted topics, retries and dead letters cannot have a size limit; leave it out");
+        }
     }
 
     private static boolean hasIgnoredAliases(TopicConfig current, TopicConfig desired) {

@@ -14,25 +14,26 @@ public final class OffsetHeaders {
     private OffsetHeaders() {}
 
     /**
-     * Header of the request 9231, LIST_BACKLOGS. The four fields after the group describe a change of the topic. Only the messages
+     * Header of the request 9231, LIST_BACKLOGS. The fields after the group describe a change of the topic. Only the messages
      * that the change would drop are counted, which by default are all.
      *
      * @param topic the only topic to list, with its pop retry topics and its timed and half messages
      * @param consumerGroup the only group to list
      * @param keptQueues the number of queues that stay
      * @param keptMs the age up to which the messages of those queues stay; null for any age
-     * @param dropsArchive whether those queues lose the messages that only the archive has
+     * @param byDefault whether that age is the ring's {@code defaultTopicRetention}, so that null stands for its present value. Without a topic, only
+     *     the topics to which that applies are listed
      * @param skipped the parts of the archive that those queues lose, as in the attribute {@code archive.skip}
-     * @param logMs a new retention of the log; lists only the topics that would then not be archived any more
+     * @param keptBytes the size to which the topic drops its oldest messages; 0 for a purge, and null for any size
      */
     public record ListBacklogsHeader(
             @TopicOrGroup @Wire(optional = true) @Nullable String topic,
             @TopicOrGroup @Wire(optional = true) @Nullable String consumerGroup,
             @Wire(orElse = "0") int keptQueues,
             @Wire(optional = true) @Nullable Long keptMs,
-            @Wire(orElse = "false") boolean dropsArchive,
+            @Wire(value = "dropsArchive", orElse = "false") boolean byDefault,
             @Wire(optional = true) @Nullable String skipped,
-            @Wire(optional = true) @Nullable Long logMs)
+            @Wire(optional = true) @Nullable Long keptBytes)
             implements Header {
         public static ListBacklogsHeader parse(Command command) {
             return HeaderReader.read(command, ListBacklogsHeader.class);

@@ -33,7 +33,14 @@ public final class GroupNames {
     }
 
     public static boolean isExpiredId(String text) {
-        return text.startsWith(EXPIRED_PREFIX);
+        return text.startsWith(EXPIRED_PREFIX) && text.matches(EXPIRED_PREFIX + "[0-9a-f]{16}");
+    }
+
+    /** Returns the hash of a group's name, given that name or the group's {@linkplain #expiredId id}. */
+    public static long hash(String nameOrId) {
+        return isExpiredId(nameOrId)
+                ? HexFormat.fromHexDigitsToLong(nameOrId, EXPIRED_PREFIX.length(), nameOrId.length())
+                : NameHash.of(nameOrId);
     }
 
     /** Returns whether the group belongs to the brokers rather than to a user. */

@@ -27,6 +27,15 @@ public record TopicSizeLimit(long bytes, boolean dropsOldest) {
                 : new TopicSizeLimit(Long.parseLong(bytes), DROP_OLDEST.equals(attributes.get(WHEN_FULL)));
     }
 
+    /** Returns the size above which a change of attributes makes a topic drop messages that it would have kept, or null. */
+    public static @Nullable Long loweredTo(Map<String, String> before, Map<String, String> after) {
+        TopicSizeLimit from = of(before);
+        TopicSizeLimit to = of(after);
+        return to != null && to.dropsOldest && (from == null || !from.dropsOldest || to.bytes < from.bytes)
+                ? Long.valueOf(to.bytes)
+                : null;
+    }
+
     /** Returns what is wrong with these two attributes, or null. */
     public static @Nullable String problem(Map<String, String> attributes) {
         String bytes = attributes.get(ATTRIBUTE);
@@ -34,8 +43,8 @@ public record TopicSizeLimit(long bytes, boolean dropsOldest) {
         if (bytes == null) {
             return whenFull == null
                     ? null
-                    : "the attribute " + WHEN_FULL + " has no effect without a size limit; set " + ATTRIBUTE
-                            + " too, or remove it";
+                    : "the choice of what a full topic does (" + WHEN_FULL + ") has no effect without a size limit ("
+                            + ATTRIBUTE + "); set one too, or leave out the choice";
         }
         if (!bytes.matches("[0-9]{1,18}") || Long.parseLong(bytes) < MIN_BYTES) {
             return "a size limit (" + ATTRIBUTE + ") is a number of bytes, at least " + MIN_BYTES + ", which is 1 MiB";

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,20 @@ class TopicRulesTest {
         assertEquals(extend(explicit, explicit), extend(explicit, Map.of()));
         assertThrows(IllegalStateException.class, () -> extend(Map.of(), Map.of(name, other)));
         assertThrows(IllegalStateException.class, () -> extend(Map.of(name, other), explicit));
+    }
+
+    @Test
+    void anotherRingGetsTheSizeLimitOrRefusesItIfItsReleaseHasNone() {
+        assertEquals(
+                "+ringmq.sizeLimit=2000000," + TopicRules.NEEDS_SIZE_LIMIT,
+                TopicRules.create(
+                                "t",
+                                List.of(topic(Map.of("ringmq.sizeLimit", "2000000"))),
+                                same -> same,
+                                other -> new IllegalStateException())
+                        .orElseThrow()
+                        .fields()
+                        .get("attributes"));
     }
 
     /** Returns the fields of the request that creates an existing topic in another ring. */

@@ -27,6 +27,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.body.TopicBodies.TopicConfigList;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.SendHeaders.SendMessageHeader;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -116,7 +117,7 @@ public final class Rights {
         return switch (permission.target()) {
             case TOPIC -> request -> List.of(Right.onTopic(name(request, field), actions));
             case MESSAGES -> request -> List.of(Right.onMessages(name(request, field), actions));
-            case GROUP -> request -> List.of(new Right(ResourceType.GROUP, name(request, field), actions));
+            case GROUP -> groups(request -> Stream.of(name(request, field)), actions);
             case LISTED_TOPICS -> topics(request -> namesInField(request, field), actions);
             case LISTED_GROUPS -> groups(request -> namesInField(request, field), actions);
             case EVERY_TOPIC -> request -> every(ResourceType.TOPIC, actions);
@@ -189,9 +190,10 @@ public final class Rights {
                 names.apply(request).map(name -> Right.onTopic(name, actions)).toList();
     }
 
+    /** The id of an expired group may stand for any name. */
     private static RequiredRights groups(Function<Command, Stream<String>> names, List<Action> actions) {
         return request -> names.apply(request)
-                .map(name -> new Right(ResourceType.GROUP, name, actions))
+                .map(name -> new Right(ResourceType.GROUP, GroupNames.isExpiredId(name) ? Right.EVERY : name, actions))
                 .toList();
     }
 

@@ -16,7 +16,7 @@ public interface ListRow<R extends ListRow<R>> {
     /** Returns a row with only the name, for use when a ring is missing from the sum. */
     R withoutStatistics();
 
-    /** A topic. Its lag is the sum over all its groups, and its size in bytes is an estimate for one replica. Its archive is counted separately, as compressed. */
+    /** A topic. Its lag is the sum over all its groups, and its size in bytes is that on one replica. Its archive is counted separately, as compressed. */
     public record TopicRow(
             String name,
             @Nullable Long queues,

@@ -5,6 +5,7 @@ import io.ringmq.remoting.settings.SettingValues;
 import io.ringmq.server.value.ByteSize;
 import io.ringmq.server.value.Limits;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,9 @@ public final class LiveKeys {
             NO_RETENTION,
             "1s to 36500d, or none",
             "The age at which messages are deleted even if a group needs them, in every topic without a retention of its own.",
-            text -> text.equals(NO_RETENTION) ? text : TopicRetention.format(TopicRetention.require(text)));
+            text -> Limits.defaultRetention(text)
+                    .map(period -> TopicRetention.format(period.toMillis()))
+                    .orElse(NO_RETENTION));
 
     public static final SettingKey<Set<Integer>> DELETE_WHEN = SettingKey.plain(
             "deleteWhen",
@@ -107,6 +110,21 @@ public final class LiveKeys {
             PULL_BYTES);
 
     private LiveKeys() {}
+
+    /**
+     * Parses the value of a setting. Returns empty if no live key has this name.
+     *
+     * @throws IllegalArgumentException if the value is invalid
+     */
+    public static Optional<Object> parse(String name, String text) {
+        return ALL.stream().filter(key -> key.name().equals(name)).findFirst().map(key -> {
+            try {
+                return key.parser().apply(text);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(name + " " + e.getMessage() + "; accepted: " + key.bounds(), e);
+            }
+        });
+    }
 
     private static long maxLogBytes(String text) {
         if (Limits.isUnlimited(text)) {

@@ -1,7 +1,9 @@
 package io.ringmq.server.value;
 
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 public final class Limits {
     private static final String LOG_HOURS = "fileReservedTime";
     private static final String LOG_BYTES = "maxLogBytes";
+    private static final String DEFAULT_RETENTION = "defaultTopicRetention";
+    private static final String NONE = "none";
+    private static final long MAX_SIZE_LIMIT = 1L << 50;
 
     private Limits() {}
 
@@ -36,38 +41,62 @@ public final class Limits {
     /** Parses the retention of a topic. The result is empty for {@code default}, the retention of the ring. */
     public static Optional<Duration> retention(String typed) {
         String text = TypedText.normalize(typed);
-        if (text.equalsIgnoreCase("default")) {
-            return Optional.empty();
-        }
+        return text.equalsIgnoreCase("default") ? Optional.empty() : Optional.of(period(text, "default"));
+    }
+
+    private static Duration period(String text, String otherWord) {
         Duration period = Durations.parse(text);
         if (period.toSeconds() < 1 || period.toMillis() > TopicRetention.MAX_MS) {
-            throw TypedText.invalid(text, "is out of range; a retention is from 1s to 36500d, forever, or default");
+            throw TypedText.invalid(
+                    text, "is out of range; a retention is from 1s to 36500d, forever, or " + otherWord);
         }
-        return Optional.of(period);
+        return period;
     }
 
-    /** Returns whether a setting limits how much of its log a ring keeps. */
-    public static boolean isLogLimit(String key) {
-        return key.equals(LOG_HOURS) || key.equals(LOG_BYTES);
-    }
-
-    /** Returns whether a change of a setting may make a ring keep less of its log. A value that cannot be parsed may. */
-    public static boolean mayShortenLog(String key, String before, String after) {
-        try {
-            return isLogLimit(key) && logLimit(key, after) < logLimit(key, before);
-        } catch (IllegalArgumentException e) {
-            return true;
+    /** Parses the size limit of a topic. The result is empty for {@code none}. */
+    public static Optional<Long> sizeLimit(String typed) {
+        String text = TypedText.normalize(typed);
+        if (text.equalsIgnoreCase(NONE) || isUnlimited(text)) {
+            return Optional.empty();
         }
+        long bytes = ByteSize.parse(text);
+        if (bytes < TopicSizeLimit.MIN_BYTES || bytes > MAX_SIZE_LIMIT) {
+            throw TypedText.invalid(text, "is out of range; a size limit is from 1MiB to 1024TiB, or none");
+        }
+        return Optional.of(bytes);
     }
 
-    /** Returns the new retention of the log if a change of a setting raises it. That can end the archiving of topics. */
-    public static Optional<Duration> raisedLogRetention(String key, String before, String after) {
-        return key.equals(LOG_HOURS) && !mayShortenLog(key, before, after) && mayShortenLog(key, after, before)
-                ? Optional.of(Duration.ofHours(Math.min(logLimit(key, after), Durations.FOREVER.toHours())))
-                : Optional.empty();
+    /** Parses the setting {@code defaultTopicRetention}. The result is empty for {@code none}. */
+    public static Optional<Duration> defaultRetention(String typed) {
+        String text = TypedText.normalize(typed);
+        return text.equalsIgnoreCase(NONE) ? Optional.empty() : Optional.of(period(text, NONE));
     }
 
-    private static long logLimit(String key, String text) {
+    /** Returns whether a setting limits how long a ring keeps messages. */
+    public static boolean limitsMessages(String key) {
+        return key.equals(LOG_HOURS) || key.equals(LOG_BYTES) || key.equals(DEFAULT_RETENTION);
+    }
+
+    /**
+     * Returns what a change of a setting puts at risk. {@link BacklogRisk#ALL} concerns only the topics without a retention of their own.
+     *
+     * @param before empty if it is unknown
+     * @param after a valid value, or empty for that of the nodes, which is unknown and is never a default retention
+     */
+    public static BacklogRisk risk(String key, String before, String after) {
+        boolean isRetention = key.equals(DEFAULT_RETENTION);
+        if (!limitsMessages(key) || (isRetention && after.isEmpty())) {
+            return BacklogRisk.NONE;
+        }
+        boolean lowers =
+                after.isEmpty() || limit(key, after) < (before.isEmpty() ? Long.MAX_VALUE : limit(key, before));
+        return !lowers ? BacklogRisk.NONE : isRetention ? BacklogRisk.ALL : BacklogRisk.UNNEEDED;
+    }
+
+    private static long limit(String key, String text) {
+        if (key.equals(DEFAULT_RETENTION)) {
+            return defaultRetention(text).map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        }
         if (isUnlimited(text)) {
             return Long.MAX_VALUE;
         }

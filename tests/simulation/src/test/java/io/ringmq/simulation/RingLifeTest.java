@@ -22,8 +22,11 @@ import io.ringmq.client.admin.Backlog;
 import io.ringmq.client.admin.QuotaLimits;
 import io.ringmq.client.admin.QuotaOwner;
 import io.ringmq.client.admin.ResetTarget;
+import io.ringmq.client.admin.RingSetting;
 import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.UserOptions;
+import io.ringmq.client.admin.WhenFull;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.client.consumer.StartPosition;
@@ -539,6 +542,34 @@ class RingLifeTest {
             assertEquals(
                     "ring-1",
                     shop.send(Message.of("orders", "x"), lastQueue).queue().brokerName());
+        }
+    }
+
+    @Test
+    void anotherRingGetsTheSizeLimitAndTheDefaultRetention() {
+        TopicOptions limited = TopicOptions.none().withSizeLimit(1 << 30).withWhenFull(WhenFull.DROP_OLDEST);
+        try (Admin first = admin("ring-0")) {
+            first.topics().create("orders", limited);
+            first.settings().change(Map.of("defaultTopicRetention", "9d"));
+        }
+        runKilled(() -> new AddStep(tool.context, "ring-1").round());
+        runKilled(() -> Round.repeat(tool.context, WAIT_MS, spread("orders")::round));
+        try (Admin second = admin("ring-1")) {
+            TopicSettings copy = second.topics()
+                    .describe("orders")
+                    .settings()
+                    .values()
+                    .iterator()
+                    .next();
+            assertEquals(
+                    List.of(1L << 30, WhenFull.DROP_OLDEST),
+                    List.of(copy.sizeLimit().orElseThrow(), copy.whenFull()));
+            assertEquals(
+                    List.of("9d"),
+                    second.settings().list().stream()
+                            .filter(setting -> setting.key().equals("defaultTopicRetention"))
+                            .map(RingSetting::value)
+                            .toList());
         }
     }
 

@@ -146,7 +146,9 @@ class ApplyIT {
         shell.fails(1, apply("topics: {no: {queues: 4}}"), loss, "--yes");
         assertTrue(shell.run(apply("topics: {no: {queues: 9}}"), "").out().contains("moves keys"));
         shell.fails(1, apply("topics: {no: {retention: 1h}}"), "At risk: 2 messages of topic no");
-        shell.fails(1, apply("settings: {fileReservedTime: 1}"), "At risk: 2 messages of topic no");
+        shell.fails(1, apply("settings: {defaultTopicRetention: 1h}"), "At risk: 2 messages of topic no");
+        shell.fails(
+                1, apply("topics: {no: {sizeLimit: 1g, whenFull: drop-oldest}}"), "At risk: 2 messages of topic no");
         shell.fails(1, apply("groups: {billing: , audit: }") + " --prune", loss);
 
         shell.ok("produce chats hello --lite-topic a");

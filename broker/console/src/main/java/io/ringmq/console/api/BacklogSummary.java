@@ -4,6 +4,7 @@ import io.ringmq.console.api.ClusterChange.RingResult;
 import io.ringmq.console.cluster.NodeReply;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.body.BacklogBody;
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.BacklogRules.Total;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
@@ -58,6 +59,15 @@ record BacklogSummary(List<Item> items, int total, List<String> unknownRings) {
 
     static BacklogSummary read(
             RequestScopedClient client, Collection<String> rings, Function<String, List<ListBacklogsHeader>> queries) {
+        return read(client, rings, queries, BacklogRisk.ALL);
+    }
+
+    /** Returns only the backlogs that a risk covers. */
+    static BacklogSummary read(
+            RequestScopedClient client,
+            Collection<String> rings,
+            Function<String, List<ListBacklogsHeader>> queries,
+            BacklogRisk risk) {
         List<List<BacklogBody>> rows = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
@@ -74,7 +84,9 @@ record BacklogSummary(List<Item> items, int total, List<String> unknownRings) {
                 unknown.add(ring);
             }
         }
-        List<Total> totals = BacklogRules.totals(rows);
+        List<Total> totals = BacklogRules.totals(rows).stream()
+                .filter(total -> risk.covers(total.topic(), total.state().label()))
+                .toList();
         List<Item> largest = totals.stream()
                 .sorted(Comparator.comparingLong(Total::messages).reversed())
                 .limit(Queries.MAX_ITEMS)

@@ -5,20 +5,20 @@ import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.NodeReply;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.console.cluster.Topology;
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.cluster.BacklogRules;
-import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.server.inspect.QueryResults.Configuration;
 import io.ringmq.server.inspect.QueryResults.SettingValue;
 import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.value.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -101,28 +101,32 @@ record SettingsReport(String ring, List<String> rings, Set<String> nodes, List<S
     }
 
     private static BacklogSummary atRisk(RequestScopedClient client, List<String> rings, String key, String value) {
-        Map<String, NodeReply> settings = Limits.isLogLimit(key)
-                ? ClusterChange.sendToLeaders(
-                        client, rings, ring -> Command.request(RequestCode.INSPECT_SETTINGS, Map.of()))
-                : Map.of();
-        return BacklogSummary.read(
-                client, settings.keySet(), ring -> queries(Objects.requireNonNull(settings.get(ring)), key, value));
+        try {
+            var unused = value.isBlank() ? null : LiveKeys.parse(key, value);
+        } catch (IllegalArgumentException e) {
+            // The rings refuse the value, and say why.
+            return BacklogSummary.read(client, List.of(), ring -> List.of());
+        }
+        Map<String, BacklogRisk> risks = new TreeMap<>();
+        if (Limits.limitsMessages(key)) {
+            ClusterChange.sendToLeaders(client, rings, ring -> Command.request(RequestCode.INSPECT_SETTINGS, Map.of()))
+                    .forEach((ring, settings) ->
+                            risks.put(ring, Limits.risk(key, valueOf(settings, key), value.strip())));
+        }
+        risks.values().removeIf(BacklogRisk.NONE::equals);
+        BacklogRisk risk = risks.values().stream().findAny().orElse(BacklogRisk.NONE);
+        return BacklogSummary.read(client, risks.keySet(), ring -> List.of(BacklogRules.ofSetting(risk)), risk);
     }
 
-    /** Returns the queries for the backlogs that a change puts at risk in a ring with these settings. */
-    private static List<ListBacklogsHeader> queries(NodeReply settings, String key, String value) {
-        Optional<String> before = settings.succeeded()
+    /** Returns the value of a setting in a ring, or an empty text if it is unknown. */
+    private static String valueOf(NodeReply settings, String key) {
+        return settings.succeeded()
                 ? RecordJson.decode(settings.body(), Configuration.class).settings().stream()
                         .filter(setting -> setting.key().equals(key))
                         .map(SettingValue::value)
                         .findAny()
-                : Optional.empty();
-        if (before.isEmpty() || Limits.mayShortenLog(key, before.get(), value)) {
-            return List.of(BacklogRules.ALL);
-        }
-        return Limits.raisedLogRetention(key, before.get(), value).stream()
-                .map(retention -> BacklogRules.ofLogRetention(retention.toMillis()))
-                .toList();
+                        .orElse("")
+                : "";
     }
 
     private static Setting compare(Set<String> nodes, Map<String, SettingValue> byNode) {

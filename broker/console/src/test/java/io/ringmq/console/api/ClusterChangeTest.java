@@ -15,7 +15,6 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.RingFlags;
 import io.ringmq.remoting.header.DeadLetterHeaders.HandleDeadLettersResponseHeader;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
-import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -27,7 +26,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -303,29 +301,27 @@ class ClusterChangeTest {
     }
 
     @Test
-    void aShorterLogOrTheEndOfArchivingPutsTheBacklogAtRisk() {
-        String backlog = "[{'topic':'t','group':'g','state':'STOPPED','messages':7}]";
+    void aShorterLogEndangersOnlyUnreadTopicsAndADefaultRetentionAllBacklogs() {
+        String backlogs = "[{'topic':'t','group':'g','state':'STOPPED','messages':70},"
+                + "{'topic':'u','group':'','state':'UNREAD','messages':7}]";
         Map.of("a", "72", "b", "1").forEach((ring, hours) -> {
             String settings =
                     "{'node':'n0','settings':[{'key':'fileReservedTime','meaning':'','source':'file','value':'" + hours
-                            + "'}]}";
-            rings.put(ring, request -> {
-                Long logMs = request.code() == RequestCode.LIST_BACKLOGS
-                        ? ListBacklogsHeader.parse(request).logMs()
-                        : null;
-                boolean staysArchived =
-                        logMs != null && logMs < Duration.ofDays(60).toMillis();
-                String rows = staysArchived ? "[]" : backlog;
-                return report(request, request.code() == RequestCode.LIST_BACKLOGS ? rows : settings);
-            });
+                            + "'},{'key':'defaultTopicRetention','meaning':'','source':'ring','value':'7d'}]}";
+            rings.put(
+                    ring,
+                    request -> report(request, request.code() == RequestCode.LIST_BACKLOGS ? backlogs : settings));
         });
-        assertEquals(List.of(14L), atRisk("{'key':'fileReservedTime','value':'60 days'}"));
         assertEquals(List.of(7L), atRisk("{'key':'fileReservedTime','value':'120m'}"));
         assertEquals(List.of(14L), atRisk("{'key':'fileReservedTime'}"));
-        assertEquals(List.of(), atRisk("{'key':'fileReservedTime','value':'30 days'}"));
+        assertEquals(List.of(), atRisk("{'key':'fileReservedTime','value':'60 days'}"));
+        assertEquals(List.of(), atRisk("{'key':'fileReservedTime','value':'soon'}"));
         assertEquals(List.of(), atRisk("{'key':'deleteWhen','value':'03'}"));
+        assertEquals(List.of(140L, 14L), atRisk("{'key':'defaultTopicRetention','value':'3 days'}"));
+        assertEquals(List.of(), atRisk("{'key':'defaultTopicRetention','value':'2w'}"));
+        assertEquals(List.of(), atRisk("{'key':'defaultTopicRetention'}"));
         assertEquals(
-                7,
+                70,
                 SettingsReport.backlogs(client(), params("{'ring':'b'}"))
                         .items()
                         .get(0)

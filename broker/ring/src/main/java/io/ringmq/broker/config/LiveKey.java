@@ -116,7 +116,10 @@ public final class LiveKey<T> {
      */
     public String storedText(String text) {
         try {
-            return key.parser().apply(text) instanceof Number amount ? EffectiveSetting.canonical(amount, text) : text;
+            T value = key.parser().apply(text);
+            return value instanceof Number amount
+                    ? EffectiveSetting.canonical(amount, text)
+                    : value instanceof String canonical ? canonical : text;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(stockName + " " + e.getMessage() + "; accepted: " + key.bounds(), e);
         }

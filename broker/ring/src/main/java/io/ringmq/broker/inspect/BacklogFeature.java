@@ -6,7 +6,7 @@ import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.service.RingServices;
-import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.timer.TimerState;
 import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.broker.transaction.TransactionState;
@@ -15,6 +15,7 @@ import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -22,6 +23,9 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.RequestHandler;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.server.access.Caller;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -31,12 +35,14 @@ public final class BacklogFeature implements Feature {
     private final PendingMessageBrowser pending;
     private final ConsumerGroups consumers;
     private final RetentionPolicy retention;
+    private final BiFunction<String, Long, IntToLongFunction> startAtLimit;
     private final Supplier<MessageCounts> counts;
     private final UnaryOperator<RequestHandler> afterCommits;
 
     /**
      * Creates the feature.
      *
+     * @param startAtLimit gives the offsets, by queue id, before which a size limit drops a topic's messages
      * @param afterCommits wraps a handler so that it sees all offsets committed to this node before the request
      */
     public BacklogFeature(
@@ -45,6 +51,7 @@ public final class BacklogFeature implements Feature {
             TransactionState transactions,
             ConsumerGroups consumers,
             RetentionPolicy retention,
+            BiFunction<String, Long, IntToLongFunction> startAtLimit,
             Supplier<MessageCounts> counts,
             UnaryOperator<RequestHandler> afterCommits) {
         this.ring = ring;
@@ -52,6 +59,7 @@ public final class BacklogFeature implements Feature {
                 new PendingMessageBrowser(ring.identity().ringName(), ring.view(), ring.stored(), timers, transactions);
         this.consumers = consumers;
         this.retention = retention;
+        this.startAtLimit = startAtLimit;
         this.counts = counts;
         this.afterCommits = afterCommits;
     }
@@ -71,8 +79,10 @@ public final class BacklogFeature implements Feature {
                     ResponseCode.NO_PERMISSION, "the backlogs of all topics need the right Get on the cluster");
         }
         Long keptMs = query.keptMs();
-        if (query.keptQueues() < 0 || (keptMs != null && keptMs < 0)) {
-            throw new CommandException(ResponseCode.INVALID_PARAMETER, "keptQueues and keptMs must not be negative");
+        Long keptBytes = query.keptBytes();
+        if (query.keptQueues() < 0 || (keptMs != null && keptMs < 0) || (keptBytes != null && keptBytes < 0)) {
+            throw new CommandException(
+                    ResponseCode.INVALID_PARAMETER, "keptQueues, keptMs and keptBytes must not be negative");
         }
         PendingCount waiting = pendingMessages(query);
         BacklogRows rows = new BacklogRows(
@@ -82,7 +92,8 @@ public final class BacklogFeature implements Feature {
                 query,
                 new SkippedOffsets(ring.view(), query),
                 waiting.messages(),
-                ring.runtime().clock().millis());
+                cutoffMs(query),
+                startAtLimit(query));
         BacklogPage page = new BacklogPage(ring.view(), consumers, query, rows, topic -> isAffected(query, topic));
         String last = page.fill(ListPages.start(request));
         Command response = request.reply(ResponseCode.SUCCESS, null).withBody(BacklogBody.encode(page.rows()));
@@ -90,14 +101,27 @@ public final class BacklogFeature implements Feature {
         responder.reply(last == null ? response : ListPages.after(response, last));
     }
 
-    /** A longer retention of the log affects only the topics that it takes out of the archive. */
     private boolean isAffected(ListBacklogsHeader query, String name) {
-        Long logMs = query.logMs();
-        if (logMs == null) {
-            return true;
+        TopicConfig topic = ring.view().topic(name);
+        return !query.byDefault() || query.topic() != null || (topic != null && retention.hasDefault(topic));
+    }
+
+    /** Returns the store time before which the retention in a query drops messages, or 0. */
+    private long cutoffMs(ListBacklogsHeader query) {
+        long defaultMs = query.byDefault() ? retention.defaultRetentionMs() : TopicRetention.NONE;
+        Long keptMs = query.keptMs();
+        return keptMs == null && defaultMs == TopicRetention.NONE
+                ? 0
+                : ring.runtime().clock().millis() - Objects.requireNonNullElse(keptMs, defaultMs);
+    }
+
+    private IntToLongFunction startAtLimit(ListBacklogsHeader query) {
+        String topic = query.topic();
+        Long bytes = query.keptBytes();
+        if (topic == null || bytes == null) {
+            return queueId -> 0;
         }
-        RetainedTopic topic = ring.view().archive().topic(name);
-        return topic != null && topic.retentionMs() > retention.logRetentionMs() && topic.retentionMs() <= logMs;
+        return bytes == 0 ? queueId -> ring.view().maxOffset(topic, queueId) : startAtLimit.apply(topic, bytes);
     }
 
     /** Counts the pending messages that are deleted with a topic. Delayed retries are counted with their groups. */

@@ -2,19 +2,21 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.state.ExpiredProgress.GroupTopic;
-import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.RetentionCommand.Reader;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
-import io.ringmq.remoting.message.NameHash;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups that read each topic, for one response to LIST_BACKLOGS. A group reads a topic if it has offsets in
- * it, had some when it expired, subscribes to it, or gets its retries from it. Its settings do not matter.
+ * it, had some when it expired, subscribes to it, is recorded as its reader, or gets its retries from it. Its settings do not matter.
  *
  * <p>The topics' own rows come first, then the groups by name, and then the expired groups by hash. A group that
  * expires or returns between two pages is therefore listed twice rather than missed. Not thread-safe.
@@ -53,6 +55,7 @@ final class BacklogPage {
     private final BacklogRows counter;
     private final Set<String> topics;
     private final Map<String, List<String>> retryTopicsByGroup;
+    private final Map<String, Map<String, Reader>> readersByGroupAndTopic;
     private final NavigableSet<String> groups;
     private final List<BacklogBody> rows = new ArrayList<>();
     private int queues;
@@ -74,6 +77,7 @@ final class BacklogPage {
                 .collect(Collectors.toSet());
         retryTopicsByGroup =
                 topics.stream().filter(TopicNames::isRetry).collect(Collectors.groupingBy(TopicNames::groupOfRetry));
+        readersByGroupAndTopic = readers();
         String only = query.consumerGroup();
         Stream<String> names = only != null
                 ? Stream.of(only).filter(name -> !name.equals(BacklogBody.TOPIC_ROW))
@@ -81,10 +85,31 @@ final class BacklogPage {
                                 Set.of(BacklogBody.TOPIC_ROW),
                                 view.groupsWithOffsets(),
                                 consumers.profiles().keySet(),
+                                readersByGroupAndTopic.keySet(),
                                 retryTopicsByGroup.keySet())
                         .flatMap(Set::stream);
         groups = names.filter(group -> !SystemTopics.isSystemGroup(group))
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the groups that have read without committing. The record of a deleted group stays for some seconds. */
+    private Map<String, Map<String, Reader>> readers() {
+        Map<Integer, List<Reader>> byTopicId = view.retention().readers().stream()
+                .filter(reader -> view.group(reader.group()) != null)
+                .collect(Collectors.groupingBy(Reader::topicId));
+        Map<String, Map<String, Reader>> readers = new HashMap<>();
+        for (String name : byTopicId.isEmpty() ? Set.<String>of() : topics) {
+            Topic topic = view.find(name);
+            for (Reader reader : topic == null ? List.<Reader>of() : byTopicId.getOrDefault(topic.id(), List.of())) {
+                readers.computeIfAbsent(reader.group(), any -> new HashMap<>()).put(name, reader);
+            }
+        }
+        return readers;
+    }
+
+    private BacklogBody row(String group, String topic) {
+        Reader reader = readersByGroupAndTopic.getOrDefault(group, Map.of()).get(topic);
+        return counter.ofGroup(group, topic, reader != null && reader.broadcasts());
     }
 
     private boolean isSelected(String topic) {
@@ -123,7 +148,7 @@ final class BacklogPage {
             boolean isTopicRow = group.equals(BacklogBody.TOPIC_ROW);
             NavigableSet<String> read = isTopicRow ? new TreeSet<>(topics) : topicsOf(group);
             for (String topic : read.tailSet(group.equals(firstGroup) ? afterTopic : "", false)) {
-                if (!add(isTopicRow ? counter.ofTopic(topic) : counter.ofGroup(group, topic))) {
+                if (!add(isTopicRow ? counter.ofTopic(topic) : row(group, topic))) {
                     return group + "@" + topic;
                 }
             }
@@ -135,6 +160,7 @@ final class BacklogPage {
         return Stream.of(
                         view.consumedTopics(group),
                         Objects.requireNonNullElse(consumers.topics(group), Set.<String>of()),
+                        readersByGroupAndTopic.getOrDefault(group, Map.of()).keySet(),
                         retryTopicsByGroup.getOrDefault(group, List.of()))
                 .flatMap(Collection::stream)
                 .filter(topics::contains)
@@ -153,7 +179,10 @@ final class BacklogPage {
         for (GroupTopic key : view.expired().keysAfter(after, selected, MAX_ROWS)) {
             String topic = Objects.requireNonNull(topicNames.get(key.topicHash()));
             String group = groupNames.get(key.groupHash());
-            if (!add(group == null ? counter.ofExpired(key, topic) : counter.ofGroup(group, topic))) {
+            if (!add(
+                    group == null || GroupNames.isExpiredId(group)
+                            ? counter.ofExpired(key, topic)
+                            : row(group, topic))) {
                 return HexFormat.of().toHexDigits(key.groupHash()) + ":"
                         + HexFormat.of().toHexDigits(key.topicHash());
             }
@@ -162,13 +191,11 @@ final class BacklogPage {
     }
 
     private Stream<String> knownNames() {
-        return Stream.concat(
-                Stream.concat(groups.stream(), view.groups().stream().map(GroupConfig::name)),
-                view.expired().recentNames().stream());
+        return Stream.concat(groups.stream(), view.namesOfExpiredGroups());
     }
 
     private static Map<Long, String> byHash(Stream<String> names) {
-        return names.collect(Collectors.toMap(NameHash::of, name -> name, (first, same) -> first));
+        return names.collect(Collectors.toMap(GroupNames::hash, name -> name, (first, same) -> first));
     }
 
     /** Adds a row, and returns whether the page has space for another. */

@@ -23,6 +23,8 @@ import java.util.function.IntToLongFunction;
  * Counts the messages for the rows of one response to LIST_BACKLOGS. Not thread-safe.
  *
  * @param pending the timed and half messages of the query's topic, which all its groups have yet to receive
+ * @param cutoffMs the store time before which the query drops messages, or 0
+ * @param startAtLimit gives the offset before which the query's size drops messages, by queue id
  */
 record BacklogRows(
         SharedState view,
@@ -31,13 +33,14 @@ record BacklogRows(
         ListBacklogsHeader query,
         SkippedOffsets skipped,
         long pending,
-        long nowMs) {
+        long cutoffMs,
+        IntToLongFunction startAtLimit) {
     BacklogBody ofTopic(String topic) {
         long endOffsetSum = endOffsetSum(topic);
         boolean deadLetters = TopicNames.isDeadLetter(topic);
         long messages = sum(
                 topic,
-                queueId -> deadLetters
+                queueId -> deadLetters || topic.equals(TopicNames.CHECKED_TOO_OFTEN)
                         ? new DeadLetterMarks(view, topic, queueId).openBelow(droppedBelow(topic, queueId))
                         : droppedFrom(topic, queueId, 0));
         return new BacklogBody(
@@ -49,9 +52,10 @@ record BacklogRows(
                 Map.of());
     }
 
-    BacklogBody ofGroup(String group, String topic) {
+    /** @param broadcast whether the ring has recorded that the group broadcasts the topic */
+    BacklogBody ofGroup(String group, String topic, boolean broadcast) {
         long endOffsetSum = endOffsetSum(topic);
-        State state = state(group, topic);
+        State state = state(group, topic, broadcast);
         long delayed = query.keptQueues() == 0 ? counts.countDelayed(group, topic) : 0;
         long messages = sum(
                 topic,
@@ -96,9 +100,12 @@ record BacklogRows(
         return topic.equals(query.topic()) ? pending : 0;
     }
 
-    private State state(String group, String topic) {
+    private State state(String group, String topic, boolean broadcast) {
         if (!consumers.members(group).isEmpty()) {
             return consumers.isBroadcasting(group) ? State.BROADCASTING : State.CONNECTED;
+        }
+        if (broadcast && view.isNewGroup(group, topic)) {
+            return State.BROADCASTING;
         }
         boolean expired = !view.hasProgress(group, topic)
                 && (view.hasExpired(group, topic)
@@ -127,15 +134,14 @@ record BacklogRows(
         return counts.between(topic, queueId, offset, firstKept) + skippedMessages;
     }
 
-    /** Returns the first offset that the queues and the retention in the query keep. */
+    /** Returns the first offset that the queues, the retention and the size in the query keep. */
     private long droppedBelow(String topic, int queueId) {
         if (queueId >= query.keptQueues()) {
             return view.maxOffset(topic, queueId);
         }
-        Long keptMs = query.keptMs();
         return Math.max(
-                keptMs == null ? 0 : view.queues().firstUnexpired(topic, queueId, nowMs - keptMs),
-                query.dropsArchive() ? view.firstInLog(topic, queueId) : 0);
+                cutoffMs <= 0 ? 0 : view.queues().firstUnexpired(topic, queueId, cutoffMs),
+                startAtLimit.applyAsLong(queueId));
     }
 
     private long endOffsetSum(String topic) {

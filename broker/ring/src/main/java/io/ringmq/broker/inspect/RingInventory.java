@@ -385,12 +385,12 @@ final class RingInventory {
     }
 
     /**
-     * Lists the clients of a group. An expired group is accepted too, because tools send this request before they
-     * delete a group.
+     * Lists the clients of a group. An expired group, or one that has left only its retries, is accepted too, because tools
+     * send this request before they delete a group.
      */
     Consumers clients(GroupQuery query) {
         String group = query.consumerGroup();
-        if (!view.expired().contains(group)) {
+        if (!view.expired().contains(group) && view.topic(TopicNames.retry(group)) == null) {
             existing(group);
         }
         var members = new TreeMap<>(consumers.members(group)).values();

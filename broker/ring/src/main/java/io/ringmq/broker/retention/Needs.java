@@ -4,7 +4,6 @@ import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.ExpiredProgress.GroupTopic;
-import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.RetentionCommand.Reader;
@@ -26,7 +25,6 @@ import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,12 +95,7 @@ final class Needs {
                 : view.expired().keysAfter(GroupTopic.FIRST, any -> true, Integer.MAX_VALUE).stream()
                         .collect(Collectors.groupingBy(GroupTopic::topicHash));
         if (!expiredByTopicHash.isEmpty()) {
-            Stream.of(
-                            view.groupsWithOffsets().stream(),
-                            view.groups().stream().map(GroupConfig::name),
-                            view.expired().recentNames().stream())
-                    .flatMap(names -> names)
-                    .forEach(name -> namesByHash.put(NameHash.of(name), name));
+            view.namesOfExpiredGroups().forEach(name -> namesByHash.put(NameHash.of(name), name));
         }
     }
 
@@ -153,7 +146,9 @@ final class Needs {
         List<Need> needs = new ArrayList<>();
         Set<String> groups = new TreeSet<>(groupsByTopic.getOrDefault(name, Set.of()));
         Map<String, Reader> readers = new HashMap<>();
-        readersByTopicId.getOrDefault(topic.id(), List.of()).forEach(reader -> readers.put(reader.group(), reader));
+        readersByTopicId.getOrDefault(topic.id(), List.of()).stream()
+                .filter(reader -> view.group(reader.group()) != null)
+                .forEach(reader -> readers.put(reader.group(), reader));
         groups.addAll(readers.keySet());
         Set<Long> hashes = expiredByTopicHash.isEmpty()
                 ? Set.of()

@@ -1,6 +1,5 @@
 package io.ringmq.broker.retention;
 
-import io.ringmq.remoting.body.StorageBody.Forecast;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
@@ -39,6 +38,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -313,6 +313,14 @@ public final class RetentionFeature implements Feature {
     /** Returns whether the disks are so full that sends to a topic are refused. Only the leader knows. */
     public boolean refusesTopics() {
         return !refused.isEmpty();
+    }
+
+    /** Returns the offsets, by queue id, before which a topic would lose its messages if it dropped the oldest above a size. */
+    public IntToLongFunction startAtLimit(String name, long limitBytes) {
+        TopicNeeds topic = needs.recent().of(name, view.retention().release().agedBefore());
+        return topic == null || topic.heldBytes(any -> true) <= limitBytes
+                ? queueId -> 0
+                : sizeLimits.start(topic, limitBytes, true);
     }
 
     /** Returns what the leader has last found on the disks. On a follower it is empty. */

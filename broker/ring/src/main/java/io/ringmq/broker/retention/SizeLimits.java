@@ -186,16 +186,21 @@ final class SizeLimits implements DeadlineScheduler.Source {
         if (storage.bytes() > usage.limit.bytes()) {
             // Needed messages give way only if the finished ones do not suffice.
             boolean drops = usage.limit.dropsOldest() && storage.heldBytes() > usage.limit.bytes();
-            LongFunction<IntToLongFunction> before = position -> topic.unneededBefore(position, kind -> !drops);
-            LongFunction<IntToLongFunction> start = drops
-                    ? position -> max(before.apply(position), topic.unneededBefore(log.endOffset(), any -> true))
-                    : before;
             RetentionCommand.Trim trim =
-                    topic.trim(start.apply(cut(topic, start, usage.limit.bytes())), drops ? Reason.SIZE_LIMIT : null);
+                    topic.trim(start(topic, usage.limit.bytes(), drops), drops ? Reason.SIZE_LIMIT : null);
             Stream.ofNullable(trim).forEach(record -> records.add(record.toRecord()));
         }
         usage.tookMs = clock.millis() - usage.checkedMs;
         return topic.cost();
+    }
+
+    /** Returns the start that brings a topic down to a size, as far as that is possible without needed messages unless it drops them. */
+    IntToLongFunction start(TopicNeeds topic, long limitBytes, boolean drops) {
+        LongFunction<IntToLongFunction> before = position -> topic.unneededBefore(position, kind -> !drops);
+        LongFunction<IntToLongFunction> start = drops
+                ? position -> max(before.apply(position), topic.unneededBefore(log.endOffset(), any -> true))
+                : before;
+        return start.apply(cut(topic, start, limitBytes));
     }
 
     private static IntToLongFunction max(IntToLongFunction one, IntToLongFunction other) {

@@ -447,6 +447,7 @@ final class RingFeatures {
                 parts.transactions(),
                 membership.consumers(),
                 archive.policy(),
+                retention::startAtLimit,
                 this::counts,
                 this::afterCommits));
         all.add(new InspectFeature(

@@ -7,6 +7,8 @@ import io.ringmq.broker.state.ApplyResult.Rejected;
 import io.ringmq.broker.state.ApplyResult.Skipped;
 import io.ringmq.broker.state.ExpiryCommand.ExpireGroup;
 import io.ringmq.broker.state.ExpiryCommand.MarkIdleGroups;
+import io.ringmq.remoting.message.GroupNames;
+import io.ringmq.remoting.message.NameHash;
 import io.ringmq.store.state.StateBatch;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -173,7 +175,8 @@ final class CoreRecordApplier implements StatePart {
         boolean offsetsDeleted = delete.removeOffsets() && offsets.deleteGroup(batch, delete.group());
         if (delete.removeOffsets()) {
             catalog.removeFormerConsumer(batch, delete.group());
-            shared.expired().forget(batch, delete.group());
+            boolean knowsIds = shared.featureLevel() >= FeatureLevel.LEVEL_6;
+            shared.expired().forget(batch, knowsIds ? GroupNames.hash(delete.group()) : NameHash.of(delete.group()));
         }
         shared.idleGroups().deleted(batch, delete.group());
         features.forEach(feature -> feature.groupDeleted(batch, delete.group()));

@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.NameHash;
 import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
@@ -154,16 +155,16 @@ public final class ExpiredProgress {
     }
 
     /** Deletes the recorded progress of a group. */
-    void forget(StateBatch batch, String group) {
-        unwritten.remove(group);
-        Stream.of(offsets, topics, positions).forEach(table -> table.delete(batch, NameHash.of(group)));
+    void forget(StateBatch batch, long groupHash) {
+        unwritten.keySet().removeIf(group -> NameHash.of(group) == groupHash);
+        Stream.of(offsets, topics, positions).forEach(table -> table.delete(batch, groupHash));
     }
 
-    /** Returns whether a position of the group is recorded for any topic. Thread-safe. */
+    /** Returns whether a position of the group, given by name or id, is recorded for any topic. Thread-safe. */
     public boolean contains(String group) {
         return unwritten.containsKey(group)
-                || topics.contains(NameHash.of(group))
-                || positions.contains(NameHash.of(group));
+                || topics.contains(GroupNames.hash(group))
+                || positions.contains(GroupNames.hash(group));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.ringmq.broker.state.ApplyResult.AppendedMessage;
 import io.ringmq.broker.state.ApplyResult.Reason;
 import io.ringmq.broker.state.ApplyResult.Rejected;
 import io.ringmq.remoting.message.LiteTopics;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.key.KeyHash;
 import io.ringmq.store.key.KeyIndex;
 import io.ringmq.store.key.KeyPosition;
@@ -29,6 +30,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,6 +177,19 @@ public final class SharedState implements RingView {
     /** Returns the number of rows in a compacted queue, including tombstones. Thread-safe. */
     public long rowCount(String topic, int queueId) {
         return queues.rowCount(topic, queueId);
+    }
+
+    /** Returns the names that an expired group, of which the state has only a hash, may be recognized by. Some are repeated. */
+    public Stream<String> namesOfExpiredGroups() {
+        return Stream.of(
+                        groupsWithOffsets().stream(),
+                        groups().stream().map(GroupConfig::name),
+                        topics().stream()
+                                .map(TopicConfig::name)
+                                .filter(TopicNames::isRetry)
+                                .map(TopicNames::groupOfRetry),
+                        expired().recentNames().stream())
+                .flatMap(names -> names);
     }
 
     public IdleGroups idleGroups() {

@@ -225,6 +225,17 @@ public final class CreationPolicy {
         }
     }
 
+    /** Like {@link #requireUserGroup}, but also accepts the id of an expired group. */
+    void requireDeletable(String group) {
+        if (!GroupNames.isExpiredId(group)) {
+            requireUserGroup(group);
+        } else if (view.featureLevel() < FeatureLevel.LEVEL_6) {
+            throw new RefusedException(
+                    Reason.FEATURE_LEVEL,
+                    "deleting an expired group by its id needs feature level 6; upgrade all nodes and run ringmq admin finalize");
+        }
+    }
+
     private static void refuse(@Nullable String reason) {
         if (reason != null) {
             throw new RefusedException(Reason.INVALID, reason);

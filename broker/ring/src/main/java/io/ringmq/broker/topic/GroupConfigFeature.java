@@ -95,14 +95,14 @@ public final class GroupConfigFeature implements Feature {
      */
     private void delete(Command request, Responder responder) {
         DeleteSubscriptionGroupHeader header = DeleteSubscriptionGroupHeader.parse(request);
-        CreationPolicy.requireUserGroup(header.consumerGroup());
+        creations.requireDeletable(header.consumerGroup());
         propose(request, responder, creations.deleteGroups(List.of(header.consumerGroup()), header.cleanOffset()));
     }
 
     /** Handles DELETE_SUBSCRIPTION_GROUP_LIST (5003). */
     private void deleteList(Command request, Responder responder) {
         DeleteListBody body = DeleteListBody.decode(request.body());
-        TopicChecks.requireBounded(body.groups()).forEach(CreationPolicy::requireUserGroup);
+        TopicChecks.requireBounded(body.groups()).forEach(creations::requireDeletable);
         propose(request, responder, creations.deleteGroups(body.groups(), body.cleanOffset()));
     }
 

@@ -56,12 +56,20 @@ public final class RetentionPolicy {
 
     /** Returns the age at which a topic's messages are deleted even if they are needed, or {@link Long#MAX_VALUE}. */
     public long maxAgeMs(TopicConfig topic) {
-        RetainedTopic retained = view.archive().topic(topic.name());
-        long ms = retained == null ? TopicRetention.NONE : retained.retentionMs();
-        if (ms == TopicRetention.NONE && !topic.compacted() && !topic.name().equals(SystemTopics.SCHEDULE)) {
-            ms = defaultRetentionMs();
-        }
+        long ms = hasDefault(topic) ? defaultRetentionMs() : ownRetentionMs(topic);
         return ms == TopicRetention.NONE ? Long.MAX_VALUE : ms;
+    }
+
+    /** Returns whether {@code defaultTopicRetention} applies to a topic. */
+    public boolean hasDefault(TopicConfig topic) {
+        return ownRetentionMs(topic) == TopicRetention.NONE
+                && !topic.compacted()
+                && !topic.name().equals(SystemTopics.SCHEDULE);
+    }
+
+    private long ownRetentionMs(TopicConfig topic) {
+        RetainedTopic retained = view.archive().topic(topic.name());
+        return retained == null ? TopicRetention.NONE : retained.retentionMs();
     }
 
     /** Returns the longest time that one block spans, and thus how long a message may outlast its retention. */

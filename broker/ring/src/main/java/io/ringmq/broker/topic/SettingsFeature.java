@@ -90,6 +90,9 @@ public final class SettingsFeature implements Feature {
             values.put(RingStage.KEY, RingStage.of(catalog.changedSettings()).toString());
             values.put(MoveEpoch.KEY, Long.toString(MoveEpoch.of(catalog.changedSettings())));
         }
+        if (catalog.featureLevel() < FeatureLevel.LEVEL_6) {
+            values.remove(LiveKey.DEFAULT_TOPIC_RETENTION.stockName());
+        }
         values.forEach(
                 (name, value) -> text.append(name).append('=').append(value).append('\n'));
         responder.reply(request.reply(ResponseCode.SUCCESS, null)

@@ -138,7 +138,7 @@ final class TopicChecks {
                 attributes.put(change.substring(1, equals), change.substring(equals + 1));
             } else if (change.startsWith("-") && change.length() > 1 && equals < 0) {
                 attributes.remove(change.substring(1));
-            } else if (!change.equals(TopicRules.NEEDS_RETENTION)) {
+            } else if (!change.equals(TopicRules.NEEDS_RETENTION) && !change.equals(TopicRules.NEEDS_SIZE_LIMIT)) {
                 throw new RefusedException(
                         Reason.INVALID, "attribute change '" + change + "' must be +name=value or -name");
             }

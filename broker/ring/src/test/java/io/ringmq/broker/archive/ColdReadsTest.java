@@ -113,22 +113,8 @@ class ColdReadsTest {
     void aBacklogIncludesTheArchive() {
         new GroupClient(node.ring, "monthly").commit("t", 0, 100);
         assertEquals(ALL - 100, backlog(BacklogRules.ofTopic("t")));
-        assertEquals(ARCHIVED - 100, backlog(new ListBacklogsHeader("t", null, 2, null, true, null, null)));
-    }
-
-    @Test
-    void aLongerRetentionOfTheLogPutsOnlyTheTopicsAtRiskThatLeaveTheArchive() {
-        node.put("plain", "");
-        node.send("plain", 0, 1);
-        assertEquals(List.of(), topicsAtRisk(29));
-        assertEquals(List.of("t"), topicsAtRisk(30));
-    }
-
-    private List<String> topicsAtRisk(int logDays) {
-        List<ListBacklogsHeader> query = List.of(BacklogRules.ofLogRetention(TimeUnit.DAYS.toMillis(logDays)));
-        return BacklogRules.read(query, request -> node.ring.handle(request).response()).rows().stream()
-                .map(row -> row.topic())
-                .toList();
+        ListBacklogsHeader toDefault = new ListBacklogsHeader("t", null, 2, null, true, null, null);
+        assertEquals(0, backlog(toDefault), "a topic that gives up its retention keeps what is needed");
     }
 
     @Test
@@ -155,8 +141,8 @@ class ColdReadsTest {
         assertEquals(block.endOffset() - 1, ofBlock);
         assertEquals(0, lossOfSkipping("typo"));
         assertEquals(
-                ARCHIVED - 1,
-                backlog(new ListBacklogsHeader("t", null, 2, null, true, pack.label(), null)),
+                ALL - 1,
+                backlog(new ListBacklogsHeader("t", null, 2, null, false, pack.label(), 0L)),
                 "no message counts twice");
         assertEquals(0, node.fetches);
 

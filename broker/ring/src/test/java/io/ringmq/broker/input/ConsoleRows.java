@@ -25,6 +25,7 @@ import io.ringmq.server.inspect.Queries.WaitingSearch;
 import io.ringmq.server.inspect.RecordJson;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The rows of the console's requests. */
 final class ConsoleRows {
@@ -34,11 +35,11 @@ final class ConsoleRows {
     private ConsoleRows() {}
 
     static List<BadInputRow> all() {
-        ListQuery list = new ListQuery("", false, "", false, Sort.LAG, true, 5, true);
-        GroupQuery group = new GroupQuery("nobody", 0, 5);
+        return Stream.concat(storage().stream(), inspection().stream()).toList();
+    }
+
+    private static List<BadInputRow> storage() {
         return List.of(
-                new BadInputRow(RequestCode.INSPECT_REPLICA),
-                new BadInputRow(RequestCode.INSPECT_SETTINGS),
                 new BadInputRow(RequestCode.DESCRIBE_STORAGE, new StorageHeaders.DescribeStorageHeader(TOPIC))
                         .wrong("topic", "unknown", ResponseCode.TOPIC_NOT_EXIST, "not exist"),
                 new BadInputRow(RequestCode.PURGE_TOPIC, new StorageHeaders.PurgeTopicHeader(TOPIC, 0))
@@ -57,10 +58,19 @@ final class ConsoleRows {
                         .numbers("queueId", "queueOffset", "maxMessages")
                         .wrong("maxMessages", "0", ResponseCode.INVALID_PARAMETER, "at least 1")
                         .wrong("queueOffset", "999999", ResponseCode.QUERY_NOT_FOUND, "no message"),
-                new BadInputRow(RequestCode.LIST_BACKLOGS, new ListBacklogsHeader(TOPIC, null, 1, 5L, true, null, null))
-                        .numbers("keptQueues", "keptMs")
+                new BadInputRow(RequestCode.LIST_BACKLOGS, new ListBacklogsHeader(TOPIC, null, 1, 5L, true, null, 9L))
+                        .numbers("keptQueues", "keptMs", "keptBytes")
+                        .wrong("keptBytes", "-1", INVALID, "negative")
                         .wrong("keptMs", "-1", INVALID, "negative")
-                        .wrong("pageAfter", "x", INVALID, "previous page"),
+                        .wrong("pageAfter", "x", INVALID, "previous page"));
+    }
+
+    private static List<BadInputRow> inspection() {
+        ListQuery list = new ListQuery("", false, "", false, Sort.LAG, true, 5, true);
+        GroupQuery group = new GroupQuery("nobody", 0, 5);
+        return List.of(
+                new BadInputRow(RequestCode.INSPECT_REPLICA),
+                new BadInputRow(RequestCode.INSPECT_SETTINGS),
                 limited(RequestCode.LIST_TOPICS, list).wrong("sort", "colour", INVALID, "sort"),
                 limited(RequestCode.LIST_GROUPS, list).wrongBody("{}", INVALID, "names"),
                 limited(RequestCode.INSPECT_TOPIC, new TopicQuery(TOPIC, 0, 5))

@@ -146,6 +146,15 @@ final class FillingRing implements AutoCloseable {
         group(group).commit(topic, 0, view().maxOffset(topic, 0));
     }
 
+    void heartbeat(String group, String model, String topic) {
+        String body = """
+   {"clientID": "c-%s", "producerDataSet": [], "consumerDataSet": [{"groupName": "%s", "consumeType": "CONSUME_PASSIVELY",
+    "messageModel": "%s", "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
+    "subscriptionDataSet": [{"topic": "%s", "subString": "*", "expressionType": "TAG", "subVersion": 1}]}]}""".formatted(group, group, model, topic);
+        ring.handle(Command.request(RequestCode.HEART_BEAT, Map.of()).withBody(body.getBytes(StandardCharsets.UTF_8)))
+                .response(ResponseCode.SUCCESS);
+    }
+
     void settle() {
         timer.advance(25_000);
     }

@@ -20,7 +20,6 @@ import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.store.queue.Boundary;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -184,8 +183,8 @@ class NeededMessagesTest {
         site.ring.createTopic("news", 1);
         site.send("orders", 5);
         site.send("news", 5);
-        heartbeat("stuck", "CLUSTERING", "orders");
-        heartbeat("screens", "BROADCASTING", "news");
+        site.heartbeat("stuck", "CLUSTERING", "orders");
+        site.heartbeat("screens", "BROADCASTING", "news");
         site.settle();
         site.restart();
         site.finish("other", "orders");
@@ -200,17 +199,6 @@ class NeededMessagesTest {
         site.settle();
         assertEquals(0, site.pullAll("orders").size());
         assertEquals(List.of(), site.view().retention().readers());
-    }
-
-    private void heartbeat(String group, String model, String topic) {
-        String body = """
-   {"clientID": "c-%s", "producerDataSet": [], "consumerDataSet": [{"groupName": "%s", "consumeType": "CONSUME_PASSIVELY",
-    "messageModel": "%s", "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
-    "subscriptionDataSet": [{"topic": "%s", "subString": "*", "expressionType": "TAG", "subVersion": 1}]}]}""".formatted(group, group, model, topic);
-        site.ring
-                .handle(Command.request(RequestCode.HEART_BEAT, Map.of())
-                        .withBody(body.getBytes(StandardCharsets.UTF_8)))
-                .response(ResponseCode.SUCCESS);
     }
 
     @Test

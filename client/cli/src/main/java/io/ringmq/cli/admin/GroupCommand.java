@@ -22,6 +22,7 @@ import io.ringmq.client.admin.Reset;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.BacklogBody.State;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.GroupExplainer;
@@ -357,7 +358,11 @@ public final class GroupCommand {
 
     @Command(name = "delete", description = "Delete groups with their offsets, retries and dead letters.")
     void delete(
-            @Parameters(paramLabel = "GROUP", arity = "1..*", description = "its name") List<String> names,
+            @Parameters(
+                            paramLabel = "GROUP",
+                            arity = "1..*",
+                            description = "its name, or the id expired:HASH of an expired group")
+                    List<String> names,
             @Mixin DeleteFlags deletion,
             @Mixin RingScope scope)
             throws IOException {
@@ -373,6 +378,9 @@ public final class GroupCommand {
     }
 
     private static String describeLoss(Groups groups, String name) {
+        if (GroupNames.isExpiredId(name)) {
+            return "with its offsets";
+        }
         try {
             return describeLoss(groups.describe(name).summary());
         } catch (AdminException e) {

@@ -1,5 +1,6 @@
 package io.ringmq.cli.admin;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,6 +12,11 @@ final class ReportFormat {
     /** Rounds a rate to one decimal place. */
     static double rate(double perSecond) {
         return Math.round(perSecond * 10) / 10.0;
+    }
+
+    /** Returns the end of a sentence about the figures in some rings, which have not reported them. */
+    static String unknownRings(List<String> rings) {
+        return String.join(", ", rings) + " are unknown, because of an earlier release or no response";
     }
 
     /** Formats the settings once if all rings agree, and otherwise per ring. */

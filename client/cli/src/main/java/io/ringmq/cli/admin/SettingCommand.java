@@ -9,16 +9,22 @@ import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.client.admin.RingSetting;
+import io.ringmq.remoting.cluster.BacklogRisk;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.value.Durations;
 import io.ringmq.server.value.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -35,13 +41,10 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  ringmq setting list",
             "  ringmq setting change fileReservedTime=720 --ring ring-1",
+            "  ringmq setting change defaultTopicRetention=3d",
             "  ringmq setting reset fileReservedTime"
         })
 public final class SettingCommand {
-    /** A change of one of these settings may make a ring delete data that it would have kept. */
-    private static final Set<String> DELETING =
-            Set.of("fileReservedTime", "deleteWhen", "maxLogBytes", "groupExpirySec");
-
     private final Session session;
 
     public SettingCommand(Session session) {
@@ -99,11 +102,16 @@ public final class SettingCommand {
                 throw CliException.usage(
                         key + " has no value; to undo a change, run 'ringmq setting reset " + key + "'");
             }
+            var unused = LiveKeys.parse(key, value.strip());
             Durations.warningForSetting(key, value)
                     .ifPresent(warning -> session.output().note("Warning: " + warning + "."));
         });
         scope.run(session, admin -> {
-            Losses losses = confirm(admin, values.keySet(), values::get, confirmation);
+            Losses losses = confirm(
+                    admin,
+                    values.keySet(),
+                    key -> Objects.requireNonNull(values.get(key)).strip(),
+                    confirmation);
             admin.settings().change(values);
             report(admin, values.keySet(), losses);
         });
@@ -116,45 +124,56 @@ public final class SettingCommand {
             @Mixin RingScope scope)
             throws IOException {
         scope.run(session, admin -> {
-            Losses losses = confirm(admin, keys, key -> "the nodes' own value", confirmation);
+            Losses losses = confirm(admin, keys, key -> "", confirmation);
             admin.settings().reset(keys);
             report(admin, keys, losses);
         });
     }
 
+    /** @param newValue gives an empty text for the nodes' own value */
     private Losses confirm(
             Admin admin, Collection<String> keys, Function<String, String> newValue, Confirmation confirmation)
             throws IOException {
         List<RingSetting> all = admin.settings().list();
         List<String> changes = new ArrayList<>();
+        Set<String> effects = new LinkedHashSet<>();
+        BacklogReport lost = BacklogReport.NONE;
+        Map<BacklogRisk, BacklogReport> atRisk = new TreeMap<>();
         for (String key : keys) {
-            if (DELETING.contains(key)) {
-                changes.add(key + " from " + values(find(all, key)) + " to " + newValue.apply(key));
+            String value = newValue.apply(key);
+            BacklogRisk risk = all.stream()
+                    .filter(before -> before.key().equals(key))
+                    .map(before -> Limits.risk(key, before.value(), value))
+                    .reduce(BacklogRisk.NONE, BinaryOperator.maxBy(Comparator.naturalOrder()));
+            if (risk == BacklogRisk.ALL) {
+                lost = admin.backlogs()
+                        .ofDefaultRetention(Limits.defaultRetention(value).orElseThrow());
+                atRisk.put(risk, admin.backlogs().withDefaultRetention());
+            } else if (risk == BacklogRisk.UNNEEDED) {
+                atRisk.computeIfAbsent(
+                        risk, same -> Losses.covered(admin.backlogs().all(), risk));
+            }
+            if (risk != BacklogRisk.NONE || key.equals(LiveKeys.GROUP_EXPIRY_SEC.name())) {
+                effects.add(effect(risk));
+                changes.add(key + " from " + values(find(all, key)) + " to "
+                        + (value.isEmpty() ? "the nodes' own value" : value));
             }
         }
-        List<RingSetting> before =
-                all.stream().filter(setting -> keys.contains(setting.key())).toList();
-        Losses losses = new Losses(BacklogReport.NONE, atRisk(admin, before, newValue));
+        Losses losses = new Losses(lost, Losses.union(atRisk.values()));
         losses.print(session.output());
         if (!changes.isEmpty()) {
             confirmation.confirm(
-                    session,
-                    "A lower limit permanently deletes messages or idle groups, and a topic is not archived once"
-                            + " fileReservedTime reaches its retention. Change "
-                            + String.join(", and ", changes) + "?");
+                    session, String.join(" ", effects) + " Change " + String.join(", and ", changes) + "?");
         }
         return losses;
     }
 
-    private static BacklogReport atRisk(Admin admin, List<RingSetting> before, Function<String, String> newValue) {
-        if (before.stream().anyMatch(old -> Limits.mayShortenLog(old.key(), old.value(), newValue.apply(old.key())))) {
-            return admin.backlogs().all();
-        }
-        return before.stream()
-                .flatMap(old -> Limits.raisedLogRetention(old.key(), old.value(), newValue.apply(old.key())).stream())
-                .findAny()
-                .map(admin.backlogs()::ofLogRetention)
-                .orElse(BacklogReport.NONE);
+    private static String effect(BacklogRisk risk) {
+        return switch (risk) {
+            case ALL -> "Topics without a retention of their own then lose their older messages, consumed or not.";
+            case UNNEEDED -> "A lower limit permanently deletes old messages that no group needs.";
+            case NONE -> "A full disk gives up the backlogs of expired groups.";
+        };
     }
 
     private void report(Admin admin, Collection<String> keys, Losses losses) {

@@ -11,23 +11,24 @@ import io.ringmq.cli.terminal.OutputTable;
 import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.AdminException;
-import io.ringmq.client.admin.BacklogReport;
+import io.ringmq.client.admin.Purge;
 import io.ringmq.client.admin.TopicDescription;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicSettings;
 import io.ringmq.client.admin.TopicSummary;
-import io.ringmq.remoting.body.TopicBodies.TopicConfig;
-import io.ringmq.remoting.message.LiteTopics;
-import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.client.admin.WhenFull;
+import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.Senders;
+import io.ringmq.server.value.ByteSize;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,12 +37,13 @@ import picocli.CommandLine.Parameters;
 /** Manages topics. */
 @Command(
         name = "topic",
-        description = "List, describe, create, change and delete topics.",
+        description = "List, describe, create, change, purge and delete topics.",
         footer = {
             "",
             "Examples:",
             "  ringmq topic create orders --retention 1d",
             "  ringmq topic change orders --queues 16 --attribute deduplication=true",
+            "  ringmq topic change clicks --size-limit 10GiB --when-full drop-oldest",
             "  ringmq topic describe orders"
         })
 public final class TopicCommand {
@@ -51,7 +53,7 @@ public final class TopicCommand {
         this.session = session;
     }
 
-    @Command(name = "list", description = "List the topics.")
+    @Command(name = "list", description = "List the topics, with their sizes and who holds their messages.")
     void list(
             @Parameters(
                             paramLabel = "TEXT",
@@ -64,9 +66,21 @@ public final class TopicCommand {
             @Mixin RingScope scope)
             throws IOException {
         scope.run(session, admin -> {
-            OutputTable table =
-                    new OutputTable("name", "queues", "messages", "inPerSecond", "groups", "lag", "retention");
-            for (TopicSummary topic : admin.topics().list(search, internal)) {
+            List<TopicSummary> topics = admin.topics().list(search, internal);
+            StorageFields storage =
+                    new StorageFields(session.output(), admin.topics().storage());
+            OutputTable table = new OutputTable(
+                    "name",
+                    "queues",
+                    "messages",
+                    "inPerSecond",
+                    "groups",
+                    "lag",
+                    "retention",
+                    "bytes",
+                    "heldBytes",
+                    "holders");
+            for (TopicSummary topic : topics) {
                 table.row(
                         topic.name(),
                         topic.queues(),
@@ -74,7 +88,10 @@ public final class TopicCommand {
                         ReportFormat.rate(topic.inPerSecond()),
                         topic.groups(),
                         topic.lag(),
-                        topic.retention());
+                        topic.retention(),
+                        storage.bytes(topic.name()),
+                        storage.heldBytes(topic.name()),
+                        storage.holders(topic.name()));
             }
             session.output()
                     .print(
@@ -82,10 +99,22 @@ public final class TopicCommand {
                             search.isEmpty()
                                     ? "There are no topics. Create one with 'ringmq topic create NAME'."
                                     : "No topic has '" + search + "' in its name.");
+            session.output().flush();
+            Set<String> listed = topics.stream().map(TopicSummary::name).collect(Collectors.toSet());
+            storage.noteTopics(name -> !internal && isInternal(name, search), listed::contains);
+            storage.noteUnknownRings();
         });
     }
 
-    @Command(name = "describe", description = "Show the settings and the queues of a topic.")
+    /** Returns whether only {@code --internal} would list a topic. */
+    private static boolean isInternal(String name, String search) {
+        return (TopicNames.isRetry(name) || TopicNames.isDeadLetter(name) || TopicNames.isSystem(name))
+                && name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT));
+    }
+
+    @Command(
+            name = "describe",
+            description = "Show the settings and the queues of a topic, and who holds its messages.")
     void describe(@Parameters(paramLabel = "TOPIC", description = "its name") String name, @Mixin RingScope scope)
             throws IOException {
         scope.run(session, admin -> {
@@ -99,22 +128,45 @@ public final class TopicCommand {
                             queue.endOffset(),
                             queue.messages(),
                             queue.lastAt()));
+            StorageFields storage =
+                    new StorageFields(session.output(), admin.topics().storage(name));
+            Fields fields = new Fields()
+                    .with("name", name)
+                    .with("compacted", admin.topics().isCompacted(name))
+                    .with("messages", topic.summary().messages())
+                    .with("localBytes", topic.size().localBytes())
+                    .with("archivedBytes", topic.size().archivedBytes())
+                    .with("inPerSecond", ReportFormat.rate(topic.summary().inPerSecond()))
+                    .with("groups", topic.summary().groups())
+                    .with("lag", topic.summary().lag())
+                    .with("retention", topic.summary().retention())
+                    .with("sizeLimit", common(topic, TopicCommand::sizeLimit))
+                    .with("whenFull", common(topic, TopicCommand::whenFull));
             session.output()
-                    .print(new Fields()
-                            .with("name", name)
-                            .with("compacted", admin.topics().isCompacted(name))
-                            .with("messages", topic.summary().messages())
-                            .with("localBytes", topic.size().localBytes())
-                            .with("archivedBytes", topic.size().archivedBytes())
-                            .with(
-                                    "inPerSecond",
-                                    ReportFormat.rate(topic.summary().inPerSecond()))
-                            .with("groups", topic.summary().groups())
-                            .with("lag", topic.summary().lag())
-                            .with("retention", topic.summary().retention())
+                    .print(storage.addTo(fields, name)
                             .with("settings", table(topic.settings()))
                             .with("queues", queues));
+            session.output().flush();
+            storage.noteUnknownRings();
         });
+    }
+
+    /** Returns a setting of a topic, or "mixed" if its rings differ. */
+    private static String common(TopicDescription topic, Function<TopicSettings, String> setting) {
+        return topic.settings().values().stream()
+                .map(setting)
+                .reduce((one, other) -> one.equals(other) ? one : "mixed")
+                .orElseThrow();
+    }
+
+    private static String sizeLimit(TopicSettings settings) {
+        return settings.sizeLimit().isPresent()
+                ? ByteSize.format(settings.sizeLimit().getAsLong())
+                : "none";
+    }
+
+    private static String whenFull(TopicSettings settings) {
+        return settings.whenFull() == WhenFull.DROP_OLDEST ? TopicSizeLimit.DROP_OLDEST : TopicSizeLimit.REFUSE;
     }
 
     private static OutputTable table(Map<String, TopicSettings> settings) {
@@ -203,36 +255,16 @@ public final class TopicCommand {
             throws IOException {
         if (flags.isEmpty()) {
             throw CliException.usage(
-                    "there is nothing to change; give --queues, --write-queues, --access, --type, --retention, --lite-expiration or --attribute");
+                    "there is nothing to change; give --queues, --write-queues, --access, --type, --retention, --size-limit, --when-full, --lite-expiration or --attribute");
         }
         TopicOptions options = flags.options();
         flags.warnOfUnknownAttributes(session.output());
         scope.run(session, admin -> {
-            TopicDescription topic = admin.topics().describe(name);
-
-            Losses losses = new Losses(
-                    admin.backlogs().ofChange(name, options),
-                    shortensRetention(admin, options, topic)
-                                    || shortensExpiration(options, topic)
-                                    || skipsSegment(options, topic)
-                            ? admin.backlogs().ofTopic(name)
-                            : BacklogReport.NONE);
+            TopicChange change = new TopicChange(admin, name, options);
+            Losses losses = change.losses();
             losses.print(session.output());
-            if (expiresMessages(options, topic)) {
-                confirmation.confirm(
-                        session, "Remove the messages of topic " + name + " that are older than its new retention?");
-            }
-            if (shortensExpiration(options, topic) && topic.summary().messages() > 0) {
-                confirmation.confirm(
-                        session,
-                        "From now on, delete each lite topic of " + name
-                                + " that is idle for longer than the new expiration, read or not?");
-            }
-            long hidden = messagesHiddenBy(options, topic);
-            if (hidden > 0) {
-                confirmation.confirm(
-                        session,
-                        "Remove queues of topic " + name + " that hold " + TerminalText.count(hidden, "message") + "?");
+            for (String question : change.questions(losses, session.clock().instant())) {
+                confirmation.confirm(session, question);
             }
             Map<String, TopicSettings> settings = admin.topics().change(name, options);
             session.output()
@@ -242,85 +274,25 @@ public final class TopicCommand {
         });
     }
 
-    private static boolean shortensExpiration(TopicOptions options, TopicDescription topic) {
-        return topic.settings().values().stream()
-                .anyMatch(before -> LiteTopics.expiresSooner(
-                        before.attributes(), options.applyTo(before).attributes()));
-    }
-
-    /** Returns whether a change gives up damaged messages in the log, whose number no ring knows in advance. */
-    private static boolean skipsSegment(TopicOptions options, TopicDescription topic) {
-        return topic.settings().values().stream()
-                .flatMap(before ->
-                        TopicRetention.newlySkipped(
-                                before.attributes(), options.applyTo(before).attributes())
-                                .stream())
-                .anyMatch(label -> label.startsWith(TopicRetention.SEGMENT_LABEL_PREFIX));
-    }
-
-    /** Returns whether messages may stay for less time in some ring. The ring's own retention also depends on its size. */
-    private static boolean shortensRetention(Admin admin, TopicOptions options, TopicDescription topic) {
-        return topic.settings().entrySet().stream().anyMatch(ring -> {
-            Optional<Duration> before = ring.getValue().retention();
-            Optional<Duration> after = retentionAfter(options, ring.getValue());
-            return !after.equals(before)
-                    && after.flatMap(period -> before.or(() -> retentionOfRing(admin, ring.getKey()))
-                                    .map(kept -> period.compareTo(kept) < 0))
-                            .orElse(true);
+    @Command(
+            name = "purge",
+            description = "Delete the messages of a topic, consumed or not. The topic and its groups stay.")
+    void purge(
+            @Parameters(paramLabel = "TOPIC", description = "its name") String name,
+            @Mixin Confirmation confirmation,
+            @Mixin RingScope scope)
+            throws IOException {
+        scope.run(session, admin -> {
+            Purge purge = admin.topics().previewPurge(name);
+            Losses losses = Losses.of(purge.lost());
+            losses.print(session.output());
+            confirmation.confirm(session, "Delete all messages of topic " + name + "?");
+            admin.topics().purge(purge);
+            session.output()
+                    .done(
+                            "Purged topic " + name + ".",
+                            losses.addTo(new Fields().with("name", name).with("purged", true)));
         });
-    }
-
-    /** Returns how long a ring keeps its log, or empty if this user may not see that. */
-    private static Optional<Duration> retentionOfRing(Admin admin, String ring) {
-        try {
-            return admin.settings().list().stream()
-                    .filter(setting ->
-                            setting.ring().equals(ring) && setting.key().equals("fileReservedTime"))
-                    .map(setting -> Duration.ofHours(Long.parseLong(setting.value())))
-                    .findFirst();
-        } catch (AdminException e) {
-            if (e.reason() != AdminException.Reason.FORBIDDEN) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-    }
-
-    /** Returns whether a change of the retention may remove messages at once. */
-    private boolean expiresMessages(TopicOptions options, TopicDescription topic) {
-        return topic.queues().stream().anyMatch(queue -> {
-            TopicSettings before = Objects.requireNonNull(topic.settings().get(queue.ring()));
-            Optional<Duration> after = retentionAfter(options, before);
-            Instant oldest = queue.firstAt();
-            if (oldest == null || after.equals(before.retention())) {
-                return false;
-            }
-            return after.map(period ->
-                            oldest.plus(period).isBefore(session.clock().instant()))
-                    .orElse(Objects.requireNonNullElse(topic.size().archivedBytes(), 0L) > 0);
-        });
-    }
-
-    private static Optional<Duration> retentionAfter(TopicOptions options, TopicSettings before) {
-        if (TopicConfig.requestsCompaction(before.attributes())) {
-            return before.retention();
-        }
-        Map<String, String> stored = TopicRetention.translateAliases(
-                before.attributes(), options.applyTo(before).attributes());
-        return new TopicSettings(1, 1, true, true, stored).retention();
-    }
-
-    /** Returns the number of messages in the queues that consumers would no longer read after the change. */
-    private static long messagesHiddenBy(TopicOptions options, TopicDescription topic) {
-        return topic.queues().stream()
-                .filter(queue -> {
-                    TopicSettings before =
-                            Objects.requireNonNull(topic.settings().get(queue.ring()));
-                    return queue.queue() < before.readQueues()
-                            && queue.queue() >= options.applyTo(before).readQueues();
-                })
-                .mapToLong(TopicDescription.QueueRange::messages)
-                .sum();
     }
 
     @Command(name = "delete", description = "Delete topics with their messages, and the offsets of all groups in them.")

@@ -4,14 +4,17 @@ import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.terminal.Output;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.admin.TopicType;
+import io.ringmq.client.admin.WhenFull;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.server.value.Limits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -29,7 +32,9 @@ final class TopicFlags {
             TopicRetention.ATTRIBUTE,
             TopicRetention.RESERVE_TIME,
             TopicRetention.RETENTION_MS,
-            TopicRetention.SKIP);
+            TopicRetention.SKIP,
+            TopicSizeLimit.ATTRIBUTE,
+            TopicSizeLimit.WHEN_FULL);
 
     @Option(
             names = {"-q", "--queues"},
@@ -52,8 +57,21 @@ final class TopicFlags {
     @Option(
             names = "--retention",
             paramLabel = "PERIOD",
-            description = "how long messages are kept, such as 1h, 30d or forever; default for the ring's period")
+            description =
+                    "delete messages at this age, consumed or not, such as 1h, 30d or forever; default removes it")
     private @Nullable String retention;
+
+    @Option(
+            names = "--size-limit",
+            paramLabel = "SIZE",
+            description = "the most that its messages may take in each ring, such as 10GiB; or none")
+    private @Nullable String sizeLimit;
+
+    @Option(
+            names = "--when-full",
+            paramLabel = "ACTION",
+            description = "at the size limit: refuse sends (default), or drop-oldest messages, consumed or not")
+    private @Nullable String whenFull;
 
     @Option(
             names = "--lite-expiration",
@@ -73,6 +91,8 @@ final class TopicFlags {
                 && access == null
                 && type == null
                 && retention == null
+                && sizeLimit == null
+                && whenFull == null
                 && liteExpiration == null
                 && attributes.isEmpty();
     }
@@ -114,7 +134,17 @@ final class TopicFlags {
             options = options.withType(type(type));
         }
         if (retention != null) {
-            options = period(retention).map(options::withRetention).orElseGet(options::withDefaultRetention);
+            options = parse("--retention", retention, Limits::retention)
+                    .map(options::withRetention)
+                    .orElseGet(options::withDefaultRetention);
+        }
+        if (sizeLimit != null) {
+            options = parse("--size-limit", sizeLimit, Limits::sizeLimit)
+                    .map(options::withSizeLimit)
+                    .orElseGet(options::withoutSizeLimit);
+        }
+        if (whenFull != null) {
+            options = options.withWhenFull(whenFull(whenFull));
         }
         if (liteExpiration != null) {
             options = options.withLiteExpiration(liteExpiration);
@@ -134,11 +164,19 @@ final class TopicFlags {
                 .orElseThrow(() -> CliException.usage("--type is one of " + TYPES + ", not '" + name + "'"));
     }
 
-    private static Optional<Duration> period(String text) {
+    private static WhenFull whenFull(String name) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case TopicSizeLimit.REFUSE -> WhenFull.REFUSE;
+            case TopicSizeLimit.DROP_OLDEST -> WhenFull.DROP_OLDEST;
+            default -> throw CliException.usage("--when-full is refuse or drop-oldest, not '" + name + "'");
+        };
+    }
+
+    private static <T> T parse(String option, String text, Function<String, T> parser) {
         try {
-            return Limits.retention(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException e) {
-            throw CliException.usage("--retention: " + e.getMessage());
+            throw CliException.usage(option + ": " + e.getMessage());
         }
     }
 }

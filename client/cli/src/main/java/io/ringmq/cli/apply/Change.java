@@ -7,7 +7,9 @@ import io.ringmq.cli.apply.file.RuleDefinition;
 import io.ringmq.cli.apply.file.SettingDefinition;
 import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.apply.file.UserDefinition;
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.settings.LiveKeys;
 import io.ringmq.server.value.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ record Change(
 
     /**
      * The order of the changes. Clients find a topic only when its groups and rights exist, no user has more rights in
-     * between than before or after, and the log gets shorter only when the topics have their own retentions.
+     * between than before or after, and the ring keeps less only when the topics have their own retentions.
      */
     enum Phase {
         SETTINGS,
@@ -61,7 +63,7 @@ record Change(
             return before instanceof RuleDefinition rule && rule.allows() ? Phase.REVOCATIONS : Phase.DELETIONS;
         }
         return switch (key.kind()) {
-            case SETTING -> after == null || mayShortenLog() ? Phase.LOWER_LIMITS : Phase.SETTINGS;
+            case SETTING -> lowersLimit() ? Phase.LOWER_LIMITS : Phase.SETTINGS;
             case GROUP -> Phase.GROUPS;
             case USER -> phaseOf((UserDefinition) Objects.requireNonNull(after));
             case RULE -> Phase.RULES;
@@ -83,8 +85,15 @@ record Change(
         return after instanceof SettingDefinition setting ? setting.value().toString() : "the nodes' own value";
     }
 
-    boolean mayShortenLog() {
-        return key.kind() == Key.Kind.SETTING && Limits.mayShortenLog(key.name(), ring.setting(key.name()), newValue());
+    /** Returns what a change of a setting puts at risk. */
+    BacklogRisk risk() {
+        return Limits.risk(key.name(), ring.setting(key.name()), after == null ? "" : newValue());
+    }
+
+    /** The default retention must be gone before topics give up their own. Any other setting may return to a lower value. */
+    private boolean lowersLimit() {
+        return risk() != BacklogRisk.NONE
+                || (after == null && !key.name().equals(LiveKeys.DEFAULT_TOPIC_RETENTION.name()));
     }
 
     String action() {

@@ -21,11 +21,13 @@ import io.ringmq.remoting.header.TableHeaders.ListHeader;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.inspect.LiteQueries;
 import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.server.settings.LiveKeys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -111,7 +113,12 @@ final class ChangeChecks {
                 return before == null && topic.isCompacted() ? withVersions(request, topic) : request;
             }
             case GROUP -> checkGroup((GroupDefinition) before, (GroupDefinition) after);
-            case SETTING, RULE -> {}
+            case SETTING -> {
+                if (after.key().name().equals(LiveKeys.DEFAULT_TOPIC_RETENTION.name())) {
+                    requireLevel6("it");
+                }
+            }
+            case RULE -> {}
         }
         return request;
     }
@@ -120,6 +127,12 @@ final class ChangeChecks {
         require(
                 ring.metadata().settings().containsKey(RingStage.KEY),
                 subject + " needs feature level 4; upgrade all nodes, and run 'ringmq admin finalize'");
+    }
+
+    private void requireLevel6(String subject) {
+        require(
+                ring.metadata().settings().containsKey(LiveKeys.DEFAULT_TOPIC_RETENTION.name()),
+                subject + " needs feature level 6; upgrade all nodes, and run 'ringmq admin finalize'");
     }
 
     private void requireLiteTopics() {
@@ -180,6 +193,13 @@ final class ChangeChecks {
                             + " has this name; name that ring in 'rings', or choose another name"));
         }
         long retentionMs = after.retentionMs();
+        if (TopicSizeLimit.of(after.config().attributes()) != null) {
+            requireLevel6("a size limit");
+            require(
+                    retentionMs <= ring.logRetentionMs(wanted),
+                    "it is archived, because its retention exceeds fileReservedTime, so it cannot have a size limit;"
+                            + " leave out one of them");
+        }
         if (retentionMs != TopicRetention.NONE && (before == null || before.retentionMs() != retentionMs)) {
             requireLevel4("a retention");
             boolean hasStore = Stream.of("archiveUrl", "backupUrl")

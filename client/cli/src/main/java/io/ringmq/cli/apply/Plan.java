@@ -7,9 +7,12 @@ import io.ringmq.cli.apply.file.Definition;
 import io.ringmq.cli.apply.file.Key;
 import io.ringmq.cli.apply.file.QuotaDefinition;
 import io.ringmq.cli.apply.file.Section;
+import io.ringmq.cli.apply.file.SettingDefinition;
 import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.apply.file.UserDefinition;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.server.settings.LiveKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -108,6 +111,17 @@ final class Plan {
             return ((TopicDefinition) declared.definition()).config();
         }
         return deleted.contains(Map.entry(ring.name(), topic)) ? null : ring.topic(topic.name());
+    }
+
+    /** Returns a ring's {@code defaultTopicRetention} after the plan, or {@link TopicRetention#NONE}. */
+    long defaultRetentionMs(RingSnapshot ring) {
+        Key key = new Key(Key.Kind.SETTING, LiveKeys.DEFAULT_TOPIC_RETENTION.name());
+        Declared declared = wanted(ring).get(key);
+        if (declared != null) {
+            return TopicRetention.parse(
+                    ((SettingDefinition) declared.definition()).value().toString());
+        }
+        return deleted.contains(Map.entry(ring.name(), key)) ? TopicRetention.NONE : ring.defaultRetentionMs();
     }
 
     boolean isTable(Key key) {

@@ -19,6 +19,7 @@ import io.ringmq.cli.rings.HostedRings;
 import io.ringmq.cli.rings.RingQuotas;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.server.inspect.QueryResults.SettingValue;
 import io.ringmq.server.settings.LiveKeys;
 import java.util.HashMap;
@@ -112,6 +113,11 @@ record RingSnapshot(
     String setting(String key) {
         SettingValue setting = settings.get(key);
         return setting == null ? "" : setting.value();
+    }
+
+    /** Returns the present {@code defaultTopicRetention}, or {@link TopicRetention#NONE}. */
+    long defaultRetentionMs() {
+        return TopicRetention.parse(setting(LiveKeys.DEFAULT_TOPIC_RETENTION.name()));
     }
 
     /** Returns the retention of the log once the given definitions have been written. */

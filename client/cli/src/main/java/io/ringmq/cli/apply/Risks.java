@@ -11,18 +11,18 @@ import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.ListPages;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
-import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.settings.LiveKeys;
-import io.ringmq.server.value.Limits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a plan does to messages: the backlogs that it drops or endangers, and the keys that it moves. */
@@ -48,7 +49,7 @@ final class Risks {
     private final Map<String, Optional<Map<String, List<BacklogBody>>>> backlogs = new HashMap<>();
     private final Map<String, List<LossQuery>> lossQueries = new HashMap<>();
     private final Map<String, List<BacklogBody>> lost = new TreeMap<>();
-    private final Map<String, List<BacklogBody>> atRisk = new TreeMap<>();
+    private final Map<BacklogRisk, Map<String, List<BacklogBody>>> atRisk = new TreeMap<>();
     private final Set<String> unknownRings = new TreeSet<>();
     private final Map<String, Long> retained = new TreeMap<>();
     private final Map<Key, Set<String>> warnings = new HashMap<>();
@@ -82,7 +83,9 @@ final class Risks {
     }
 
     Losses losses() {
-        return new Losses(report(lost, List.of()), report(atRisk, List.copyOf(unknownRings)), retained);
+        List<BacklogReport> endangered = new ArrayList<>(List.of(report(Map.of(), List.copyOf(unknownRings))));
+        atRisk.forEach((risk, rows) -> endangered.add(Losses.covered(report(rows, List.of()), risk)));
+        return new Losses(report(lost, List.of()), Losses.union(endangered), retained);
     }
 
     private static BacklogReport report(Map<String, List<BacklogBody>> rows, List<String> unknownRings) {
@@ -161,12 +164,20 @@ final class Risks {
     }
 
     /** Records the backlogs of some topics as endangered, and returns whether there may be any. */
-    private boolean endangers(RingSnapshot ring, Function<Map<String, List<BacklogBody>>, List<BacklogBody>> choice) {
-        Optional<List<BacklogBody>> rows = backlogs(ring).map(choice);
+    private boolean endangers(RingSnapshot ring, BacklogRisk risk, Function<Set<String>, Stream<String>> choice) {
+        Optional<List<BacklogBody>> rows = backlogs(ring)
+                .map(all -> choice.apply(all.keySet())
+                        .flatMap(topic -> all.getOrDefault(topic, List.of()).stream())
+                        .toList());
         rows.ifPresentOrElse(
-                atRisk.computeIfAbsent(ring.name(), any -> new ArrayList<>())::addAll,
+                atRisk.computeIfAbsent(risk, any -> new TreeMap<>())
+                        .computeIfAbsent(ring.name(), any -> new ArrayList<>())::addAll,
                 () -> unknownRings.add(ring.name()));
-        return rows.map(Risks::hasMessages).orElse(true);
+        return rows.map(found -> risk == BacklogRisk.ALL
+                        ? hasMessages(found)
+                        : !Losses.covered(report(Map.of(ring.name(), found), List.of()), risk)
+                                .isEmpty())
+                .orElse(true);
     }
 
     private void mayLose(Change change, ListBacklogsHeader query) {
@@ -201,13 +212,16 @@ final class Risks {
     /** Records what a change drops. A backlog that the ring cannot name is not dropped at all. */
     private void addLoss(Change change, BacklogRules.Listing listing) {
         Key key = change.key();
-        lost.computeIfAbsent(change.ring().name(), any -> new ArrayList<>()).addAll(listing.rows());
+        List<BacklogBody> rows = listing.rows().stream()
+                .filter(row -> key.kind() != Key.Kind.SETTING || hasDefaultRetention(change.ring(), row.topic()))
+                .toList();
+        lost.computeIfAbsent(change.ring().name(), any -> new ArrayList<>()).addAll(rows);
         if (!listing.isComplete()) {
             problems.add(key + ": " + change.ring().name() + " cannot name the backlogs that would be lost, as it"
                     + " runs an earlier release or has too many timed messages to search; upgrade it, or use 'ringmq "
                     + key.kind().label() + " " + change.action() + "'");
         }
-        if (hasMessages(listing.rows())) {
+        if (hasMessages(rows)) {
             warn(key, "drops messages", true);
         }
         if (change.after() == null && key.kind() == Key.Kind.TOPIC) {
@@ -223,22 +237,15 @@ final class Risks {
         if (ring.definitions().keySet().stream().noneMatch(other -> other.kind() == Key.Kind.TOPIC)) {
             return;
         }
-        if (change.mayShortenLog()) {
-            warn(
-                    change.key(),
-                    "may delete old messages",
-                    endangers(
-                            ring,
-                            all -> all.values().stream().flatMap(List::stream).toList()));
+        BacklogRisk risk = change.risk();
+        if (risk == BacklogRisk.ALL) {
+            boolean endangers =
+                    endangers(ring, risk, all -> all.stream().filter(topic -> hasDefaultRetention(ring, topic)));
+            warn(change.key(), "deletes old messages, consumed or not", endangers);
+            mayLose(change, BacklogRules.ofDefaultRetention(plan.defaultRetentionMs(ring)));
+        } else if (risk == BacklogRisk.UNNEEDED) {
+            warn(change.key(), "may delete old messages that no group needs", endangers(ring, risk, Set::stream));
         }
-        Limits.raisedLogRetention(key, ring.setting(key), change.newValue())
-                .filter(period -> endangers(
-                        ring,
-                        all -> BacklogRules.read(
-                                        List.of(BacklogRules.ofLogRetention(period.toMillis())),
-                                        request -> invoke(ring, request))
-                                .rows()))
-                .ifPresent(period -> warn(change.key(), "may end the archiving of topics", true));
         if (key.equals(LiveKeys.GROUP_EXPIRY_SEC.name()) && !ring.setting(key).equals(change.newValue())) {
             warn(change.key(), "may expire idle groups", true);
         }
@@ -250,22 +257,40 @@ final class Risks {
             mayLose(change, BacklogRules.ofTopic(topic));
             return;
         }
-        long logMs = change.ring().logRetentionMs(Map.of());
-        long beforeMs = before.retentionMs() == TopicRetention.NONE ? logMs : before.retentionMs();
-        boolean shortens = before.retentionMs() != after.retentionMs()
-                && (after.retentionMs() == TopicRetention.NONE || after.retentionMs() < beforeMs);
-        if (shortens
-                || LiteTopics.expiresSooner(
-                        before.config().attributes(), after.config().attributes())) {
+        RingSnapshot ring = change.ring();
+        TopicConfig present = before.config();
+        TopicConfig planned = after.appliedTo(present);
+        long defaultMs = plan.defaultRetentionMs(ring);
+        BacklogRisk risk = BacklogRisk.ofChange(
+                present.attributes(), planned.attributes(), ring.logRetentionMs(Map.of()), defaultMs);
+        if (risk != BacklogRisk.NONE) {
             warn(
                     change.key(),
-                    "may keep messages for less time",
-                    endangers(change.ring(), all -> all.getOrDefault(topic, List.of())));
+                    TopicSizeLimit.loweredTo(present.attributes(), planned.attributes()) == null
+                            ? "may keep messages for less time"
+                            : "drops its oldest messages at its size limit, consumed or not",
+                    endangers(ring, risk, all -> Stream.of(topic)));
         }
-        if (shortens || after.config().readQueueNums() < before.config().readQueueNums()) {
-            BacklogRules.ofChange(before.config(), after.appliedTo(before.config()))
+        if (risk == BacklogRisk.ALL || planned.readQueueNums() < present.readQueueNums()) {
+            BacklogRules.ofChange(present, planned)
+                    .map(query -> query.byDefault() ? withDefault(query, defaultMs) : query)
                     .ifPresent(query -> mayLose(change, query));
         }
+    }
+
+    /** The ring would count by its present default retention, which the plan may change. */
+    private static ListBacklogsHeader withDefault(ListBacklogsHeader query, long defaultMs) {
+        Long keptMs = defaultMs == TopicRetention.NONE ? null : defaultMs;
+        return new ListBacklogsHeader(
+                query.topic(), null, query.keptQueues(), keptMs, false, query.skipped(), query.keptBytes());
+    }
+
+    /** Returns whether the default retention applies to a topic after the plan. */
+    private boolean hasDefaultRetention(RingSnapshot ring, String topic) {
+        TopicConfig after = plan.topicAfter(ring, new Key(Key.Kind.TOPIC, topic));
+        return after != null
+                && !TopicConfig.requestsCompaction(after.attributes())
+                && !after.attributes().containsKey(TopicRetention.ATTRIBUTE);
     }
 
     /** Compares the queues among which producers distribute the keys of a topic. */

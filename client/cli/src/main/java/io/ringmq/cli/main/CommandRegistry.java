@@ -3,6 +3,7 @@ package io.ringmq.cli.main;
 import io.ringmq.cli.admin.AclCommand;
 import io.ringmq.cli.admin.DeadLettersCommand;
 import io.ringmq.cli.admin.GroupCommand;
+import io.ringmq.cli.admin.LossCommand;
 import io.ringmq.cli.admin.MessageCommand;
 import io.ringmq.cli.admin.QuotaCommand;
 import io.ringmq.cli.admin.SettingCommand;
@@ -32,6 +33,7 @@ final class CommandRegistry {
             "lite",
             "group",
             "dead-letters",
+            "loss",
             "message",
             "user",
             "acl",
@@ -63,6 +65,7 @@ final class CommandRegistry {
             case "lite" -> new LiteCommand(session);
             case "group" -> new GroupCommand(session);
             case "dead-letters" -> new DeadLettersCommand(session);
+            case "loss" -> new LossCommand(session);
             case "message" -> new MessageCommand(session);
             case "user" -> new UserCommand(session);
             case "acl" -> new AclCommand(session);

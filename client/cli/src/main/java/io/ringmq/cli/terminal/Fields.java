@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The named values that describe one object, printed as a JSON object or as one line per field. A value is null, a
- * string, a number, a boolean, an enum, an {@code Instant}, a {@code Duration} (milliseconds in JSON), an {@code
+ * string, a number, a boolean, an enum, an {@code Instant}, a {@code Duration} (milliseconds in JSON), {@link Bytes}, an {@code
  * Optional}, a collection, a map, a {@link OutputTable} or nested fields.
  */
 public final class Fields {

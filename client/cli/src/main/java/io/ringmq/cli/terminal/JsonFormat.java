@@ -36,6 +36,8 @@ final class JsonFormat {
             write(json, optional.orElse(null));
         } else if (value instanceof Duration duration) {
             json.writeNumber(duration.toMillis());
+        } else if (value instanceof Bytes bytes) {
+            json.writeNumber(bytes.count());
         } else if (value instanceof Fields fields) {
             write(json, fields.values());
         } else if (value instanceof OutputTable table) {

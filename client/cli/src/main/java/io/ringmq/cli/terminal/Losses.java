@@ -3,14 +3,19 @@ package io.ringmq.cli.terminal;
 import io.ringmq.client.admin.Backlog;
 import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.remoting.body.BacklogBody.State;
+import io.ringmq.remoting.cluster.BacklogRisk;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Names the messages that a command drops, in the same form for all commands.
  *
- * @param atRisk the backlogs that a lower retention may delete later
+ * @param atRisk the backlogs that a lower retention or limit may delete later
  * @param retained the messages that leave with a ring, consumed or not, by topic
  */
 public record Losses(BacklogReport lost, BacklogReport atRisk, Map<String, Long> retained) {
@@ -20,6 +25,29 @@ public record Losses(BacklogReport lost, BacklogReport atRisk, Map<String, Long>
 
     public static Losses of(BacklogReport lost) {
         return new Losses(lost, BacklogReport.NONE);
+    }
+
+    /** Returns the part of a report that is at risk. */
+    public static BacklogReport covered(BacklogReport report, BacklogRisk risk) {
+        return new BacklogReport(
+                report.backlogs().stream()
+                        .filter(backlog -> risk.covers(backlog.topic(), backlog.state()))
+                        .toList(),
+                report.unknownRings());
+    }
+
+    /** Returns a report with each backlog of some reports once. */
+    public static BacklogReport union(Collection<BacklogReport> reports) {
+        return new BacklogReport(
+                List.copyOf(reports.stream()
+                        .flatMap(report -> report.backlogs().stream())
+                        .collect(Collectors.toCollection(() -> new TreeSet<>(Comparator.comparing(Backlog::topic)
+                                .thenComparing(Backlog::group)
+                                .thenComparing(Backlog::state))))),
+                reports.stream()
+                        .flatMap(report -> report.unknownRings().stream())
+                        .distinct()
+                        .toList());
     }
 
     /** Prints one line for each topic and group to standard error. */

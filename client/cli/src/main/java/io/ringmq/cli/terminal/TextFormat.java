@@ -37,7 +37,7 @@ final class TextFormat {
         for (List<@Nullable Object> row : table.rows()) {
             List<String> cells = new ArrayList<>();
             for (Object value : row) {
-                numeric[cells.size()] |= unwrap(value) instanceof Number;
+                numeric[cells.size()] |= unwrap(value) instanceof Number || value instanceof Bytes;
                 cells.add(TerminalText.escapeLine(cell(value)));
             }
             rows.add(cells);

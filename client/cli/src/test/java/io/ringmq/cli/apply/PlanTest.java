@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.cli.apply.file.Declarations;
 import io.ringmq.cli.apply.file.Definition;
 import io.ringmq.cli.apply.file.Key;
+import io.ringmq.cli.apply.file.SettingDefinition;
 import io.ringmq.cli.apply.file.TopicDefinition;
 import io.ringmq.cli.migrate.decision.BrokerMetadata;
 import io.ringmq.cli.migrate.step.BrokerNodes;
@@ -14,10 +15,12 @@ import io.ringmq.cli.migrate.step.ServerClient;
 import io.ringmq.cli.migrate.step.StepClock;
 import io.ringmq.cli.session.Environment;
 import io.ringmq.cli.terminal.Streams;
+import io.ringmq.client.admin.Backlog;
 import io.ringmq.remoting.body.AccessBodies.AclBody;
 import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.RingStage;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -29,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +67,9 @@ class PlanTest {
     private final List<BacklogBody> backlogs = new ArrayList<>();
     private final List<Command> requests = new ArrayList<>();
 
+    /** The settings by which a ring shows feature level 6. */
+    private Map<String, String> shown = Map.of(RingStage.KEY, "open", "defaultTopicRetention", "none");
+
     private CompletableFuture<Command> respond(String address, Command request) {
         requests.add(request);
         return CompletableFuture.completedFuture(
@@ -92,11 +99,18 @@ class PlanTest {
         RingSnapshot ring = new RingSnapshot(
                 new BrokerNodes("ring-0", "cluster", true, leader, List.of()),
                 new BrokerMetadata(
-                        "ring-0", "cluster", true, 0, Map.of(), topics, Set.of(), Map.of(), Set.of(), Map.of(), null),
-                Map.of("fileReservedTime", SETTING),
+                        "ring-0", "cluster", true, 0, shown, topics, Set.of(), Map.of(), Set.of(), Map.of(), null),
+                Map.of("fileReservedTime", SETTING, "defaultTopicRetention", defaultRetention()),
                 present,
                 true);
         return new Plan(read(after), List.of(ring), new Plan.Choices(true, false, null, null));
+    }
+
+    private SettingValue defaultRetention() {
+        String key = "defaultTopicRetention";
+        Object value =
+                present.get(new Key(Key.Kind.SETTING, key)) instanceof SettingDefinition set ? set.value() : "none";
+        return new SettingValue(key, null, "", null, false, true, value.toString(), "ring");
     }
 
     private List<String> run(Plan plan) {
@@ -161,6 +175,64 @@ class PlanTest {
 
     private int toConfirm(String before, String after) throws IOException {
         return new Risks(plan(before, after), line -> {}).toConfirm();
+    }
+
+    @Test
+    void onlyLimitsThatDropNeededMessagesAreConfirmed() throws IOException {
+        backlogs.add(new BacklogBody("a", "g", State.STOPPED, 3, 3, Map.of()));
+        String drops = "topics: {a: {sizeLimit: %s, whenFull: drop-oldest}}";
+        assertEquals(0, toConfirm("topics: {a: }", "topics: {a: {sizeLimit: 1g}}"));
+        assertEquals(1, toConfirm("topics: {a: {sizeLimit: 1g}}", drops.formatted("1g")));
+        assertEquals(1, toConfirm(drops.formatted("2g"), drops.formatted("1g")));
+        assertEquals(0, toConfirm(drops.formatted("1g"), drops.formatted("2g")));
+        assertEquals(0, toConfirm("topics: {a: }", "settings: {fileReservedTime: 1}"));
+        assertEquals(1, toConfirm("topics: {a: }", "settings: {defaultTopicRetention: 30d}"));
+    }
+
+    @Test
+    void aSettingEndangersOnlyTheTopicsToWhichItApplies() throws IOException {
+        backlogs.add(new BacklogBody("a", "g", State.STOPPED, 3, 3, Map.of()));
+        backlogs.add(new BacklogBody("b", BacklogBody.TOPIC_ROW, State.UNREAD, 3, 3, Map.of()));
+        assertEquals(List.of("b"), atRisk("topics: {a: , b: }", "settings: {fileReservedTime: 1}"));
+        assertEquals(List.of("a"), atRisk("topics: {b: {retention: 1d}}", "settings: {defaultTopicRetention: 2d}"));
+    }
+
+    private List<String> atRisk(String before, String after) throws IOException {
+        return new Risks(plan(before, after), line -> {})
+                .losses().atRisk().backlogs().stream().map(Backlog::topic).toList();
+    }
+
+    @Test
+    void theDefaultRetentionGoesBeforeATopicGivesUpItsOwnAndComesAfterItGetsOne() throws IOException {
+        String both = "settings: {defaultTopicRetention: 1h}\ntopics: {a: {retention: 2d}}";
+        assertEquals(List.of(Key.Kind.TOPIC, Key.Kind.SETTING), order(plan("topics: {a: }", both)));
+        assertEquals(List.of(Key.Kind.SETTING, Key.Kind.TOPIC), order(plan(both, "settings:\ntopics: {a: }")));
+    }
+
+    private static List<Key.Kind> order(Plan plan) {
+        assertEquals(Set.of(), plan.problems());
+        return plan.changes().stream()
+                .sorted(Comparator.comparing(Change::phase))
+                .map(change -> change.key().kind())
+                .toList();
+    }
+
+    @Test
+    void aLimitThatTheFileLacksIsRemoved() throws IOException {
+        Change change = plan("topics: {a: {sizeLimit: 1g, whenFull: drop-oldest}}", "topics: {a: }")
+                .changes()
+                .get(0);
+        assertEquals(
+                "-ringmq.sizeLimit,-ringmq.whenFull",
+                change.requests().get(0).fields().get("attributes"));
+    }
+
+    @Test
+    void limitsThatTheRingWouldRefuseStopThePlan() throws IOException {
+        assertRefused("cannot have a size limit", plan("topics:", "topics: {a: {sizeLimit: 1g, retention: 4d}}"));
+        shown = Map.of(RingStage.KEY, "open");
+        assertRefused("feature level 6", plan("topics:", "topics: {a: {sizeLimit: 1g}}"));
+        assertRefused("feature level 6", plan("topics:", "settings: {defaultTopicRetention: 3d}"));
     }
 
     @Test

@@ -87,6 +87,19 @@ class ClusterResponsesTest {
         assertTrue(error.contains("To reset an expired group, name a topic"), error);
     }
 
+    @Test
+    void ringsOfAnEarlierReleaseAreNotTakenForEmpty() {
+        TestRun list = run("topic list --json");
+        assertEquals(0, list.exitCode(), list.err());
+        assertTrue(list.out().contains("\"bytes\":null,\"heldBytes\":null"), list.out());
+        assertTrue(list.err().contains("in east, west are unknown"), list.err());
+        for (String line : List.of("loss list", "loss dismiss")) {
+            TestRun losses = run(line);
+            assertEquals(List.of(1, ""), List.of(losses.exitCode(), losses.out()));
+            assertFalse(losses.err().contains("No loss"), losses.err());
+        }
+    }
+
     private TestRun run(String line) {
         return TestRun.of((line + " -n " + address).split(" "));
     }
@@ -117,6 +130,12 @@ class ClusterResponsesTest {
                 RequestCode.LIST_CLIENTS,
                 RequestCode.DELETE_SUBSCRIPTIONGROUP,
                 RequestCode.DELETE_TOPIC_IN_BROKER);
+        respond(
+                table,
+                ResponseCode.SUCCESS,
+                "{'total':1,'rows':[{'name':'t','queues':1,'messages':5,'inPerSecond':0,'groups':0,'lag':0}]}"
+                        .replace('\'', '"'),
+                RequestCode.LIST_TOPICS);
         return table.build();
     }
 

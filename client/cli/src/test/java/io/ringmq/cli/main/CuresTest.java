@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.cli.session.Environment;
 import io.ringmq.cli.terminal.Streams;
+import io.ringmq.remoting.body.Holder;
 import io.ringmq.server.explain.Cause;
 import io.ringmq.server.explain.Draft;
 import io.ringmq.server.text.Text;
@@ -18,6 +19,8 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
@@ -46,7 +49,19 @@ class CuresTest {
         for (String name : Text.argumentNames(String.join(" ", cause.templates().values()) + "{ringQueue}")) {
             draft = draft.with(name, EXAMPLES.getOrDefault(name, "1"));
         }
-        String command = draft.toFinding().command();
+        assertValid(draft.toFinding().command());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theCommandsForAHolderAreValid(Holder.Kind kind) {
+        Pattern.compile("'(ringmq [^']+)'")
+                .matcher(new Holder("billing", kind, 1, 1).cure("orders"))
+                .results()
+                .forEach(command -> assertValid(command.group(1)));
+    }
+
+    private static void assertValid(@Nullable String command) {
         if (command != null) {
             String[] words = command.substring("ringmq ".length()).split(" ", -1);
             if (words[0].equals("admin")) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +95,15 @@ class RingmqCommandTest {
     }
 
     @Test
+    void anInvalidSettingIsRefusedBeforeItsConsequencesAreListed() {
+        for (String key : List.of("fileReservedTime", "maxLogBytes", "defaultTopicRetention")) {
+            TestRun run = TestRun.of("-n", "127.0.0.1:23001", "setting", "change", key + "=soon");
+            assertEquals(1, run.exitCode());
+            assertTrue(run.err().startsWith("ringmq: " + key + " 'soon' is not a"), run.err());
+        }
+    }
+
+    @Test
     void errorsDoNotEchoControlCharacters() {
         assertTrue(TestRun.of("\033[2J").err().contains("'\\x1b[2J'"));
     }
@@ -113,6 +123,9 @@ class RingmqCommandTest {
                 "produce t x --queue first | takes a number",
                 "produce t x --queue 1 --ordering-key a | decide the queue",
                 "group reset g --queue 1 --offset 0 | need a topic",
+                "topic create t --size-limit 100k | from 1MiB",
+                "topic change t --size-limit lots | --size-limit: 'lots' is not a size",
+                "topic change t --size-limit 1g --when-full drop | refuse or drop-oldest",
                 "setting change fileReservedTime= | ringmq setting reset fileReservedTime"
             })
     void badOptionsAreRefusedBeforeTheClusterIsContacted(String line, String cause) {

@@ -3,7 +3,6 @@ package io.ringmq.cli.apply.file;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.server.settings.LiveKeys;
-import io.ringmq.server.settings.SettingKey;
 import io.ringmq.server.value.ByteSize;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -26,19 +25,10 @@ public record SettingDefinition(String name, Object value) implements Definition
      * @throws IllegalArgumentException if the value is invalid
      */
     public static Optional<SettingDefinition> of(String name, String text) {
-        return LiveKeys.ALL.stream()
-                .filter(key -> key.name().equals(name))
-                .findFirst()
-                .map(key -> new SettingDefinition(name, canonical(key, text)));
+        return LiveKeys.parse(name, text).map(value -> new SettingDefinition(name, canonical(value)));
     }
 
-    private static Object canonical(SettingKey<?> key, String text) {
-        Object value;
-        try {
-            value = key.parser().apply(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(key.name() + " " + e.getMessage() + "; accepted: " + key.bounds(), e);
-        }
+    private static Object canonical(Object value) {
         if (value instanceof Long bytes) {
             return bytes == Long.MAX_VALUE ? "unlimited" : ByteSize.format(bytes);
         }

@@ -7,7 +7,9 @@ import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.server.value.ByteSize;
 import io.ringmq.server.value.Limits;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,9 @@ public record TopicDefinition(TopicConfig config) implements Definition {
 
     /** The modes of access, indexed by the permission's bits for reading and writing. */
     private static final List<String> ACCESS = List.of("none", "write-only", "read-only", READ_WRITE);
+
+    private static final List<String> WHEN_FULL = List.of(TopicSizeLimit.REFUSE, TopicSizeLimit.DROP_OLDEST);
+    private static final List<String> SIZE_ATTRIBUTES = List.of(TopicSizeLimit.ATTRIBUTE, TopicSizeLimit.WHEN_FULL);
 
     private static final List<String> TYPES = Stream.of(TopicType.values())
             .map(type -> type.name().toLowerCase(Locale.ROOT))
@@ -54,8 +59,10 @@ public record TopicDefinition(TopicConfig config) implements Definition {
         if (compacted) {
             if (writeQueues != queues
                     || attributes.containsKey(TopicRetention.ATTRIBUTE)
+                    || attributes.containsKey(TopicSizeLimit.ATTRIBUTE)
                     || "PRIORITY".equals(attributes.get(MESSAGE_TYPE))) {
-                throw topic.error("a compacted topic cannot have writeQueues, a retention or the type priority");
+                throw topic.error(
+                        "a compacted topic cannot have writeQueues, a retention, a sizeLimit or the type priority");
             }
             attributes.put(TopicConfig.CLEANUP_POLICY, TopicConfig.COMPACTION);
         }
@@ -83,7 +90,22 @@ public record TopicDefinition(TopicConfig config) implements Definition {
                 .flatMap(value -> value.parse(Limits::retention))
                 .ifPresent(
                         period -> attributes.put(TopicRetention.ATTRIBUTE, TopicRetention.format(period.toMillis())));
+        parseSizeLimit(topic, attributes);
         return attributes;
+    }
+
+    private static void parseSizeLimit(YamlValue topic, Map<String, String> attributes) {
+        topic.get("sizeLimit")
+                .flatMap(value -> value.parse(Limits::sizeLimit))
+                .ifPresent(bytes -> attributes.put(TopicSizeLimit.ATTRIBUTE, bytes.toString()));
+        topic.get("whenFull")
+                .filter(value -> oneOf(value, WHEN_FULL).equals(TopicSizeLimit.DROP_OLDEST))
+                .ifPresent(value -> {
+                    if (!attributes.containsKey(TopicSizeLimit.ATTRIBUTE)) {
+                        throw value.error("whenFull has no effect without a size limit; add 'sizeLimit: SIZE'");
+                    }
+                    attributes.put(TopicSizeLimit.WHEN_FULL, TopicSizeLimit.DROP_OLDEST);
+                });
     }
 
     private static String oneOf(YamlValue value, List<String> words) {
@@ -100,6 +122,9 @@ public record TopicDefinition(TopicConfig config) implements Definition {
         }
         if (attribute.equals(TopicRetention.ATTRIBUTE) || TopicRetention.ALIASES.contains(attribute)) {
             return "write 'retention: PERIOD'";
+        }
+        if (SIZE_ATTRIBUTES.contains(attribute)) {
+            return "write 'sizeLimit: SIZE' and 'whenFull: ACTION'";
         }
         return isOfTools(attribute) ? "it belongs to a move or a repair, and keeps its value in the ring" : null;
     }
@@ -145,12 +170,15 @@ public record TopicDefinition(TopicConfig config) implements Definition {
         String word = type.toLowerCase(Locale.ROOT);
         boolean isType = TYPES.contains(word) && attributes.remove(MESSAGE_TYPE, word.toUpperCase(Locale.ROOT));
         long retentionMs = isCompacted() ? TopicRetention.NONE : retentionMs();
+        TopicSizeLimit limit = TopicSizeLimit.of(config.attributes());
         return new FieldMap()
                 .with("queues", config.readQueueNums(), -1)
                 .with("writeQueues", config.writeQueueNums(), config.readQueueNums())
                 .with("access", ACCESS.get((config.perm() & Permissions.READ_WRITE) / Permissions.WRITE), READ_WRITE)
                 .with("type", isType ? word : "", "")
                 .with("retention", retentionMs == TopicRetention.NONE ? "" : period(retentionMs), "")
+                .with("sizeLimit", limit == null ? "" : ByteSize.format(limit.bytes()), "")
+                .with("whenFull", limit != null && limit.dropsOldest() ? TopicSizeLimit.DROP_OLDEST : "", "")
                 .with("compacted", isCompacted(), false)
                 .with("ordered", config.order(), false)
                 .with("attributes", attributes, Map.of())
@@ -164,7 +192,7 @@ public record TopicDefinition(TopicConfig config) implements Definition {
     /** Returns these settings, with those of an existing topic that a file does not describe. */
     public TopicConfig appliedTo(TopicConfig before) {
         Map<String, String> kept = new TreeMap<>(before.attributes());
-        kept.keySet().removeIf(name -> reasonReserved(name) == null);
+        kept.keySet().removeIf(name -> reasonReserved(name) == null || SIZE_ATTRIBUTES.contains(name));
         Map<String, String> attributes = new TreeMap<>(config.attributes());
         attributes.putAll(TopicRetention.with(kept, attributes.get(TopicRetention.ATTRIBUTE)));
         return new TopicConfig(

@@ -79,6 +79,26 @@ class DeclarationsTest {
     }
 
     @Test
+    void limitsAndTheDefaultRetentionAreExportedInOneSpelling() throws IOException {
+        String file = export("""
+                settings: {defaultTopicRetention: 1 week}
+                topics:
+                  a: {sizeLimit: 1024 MB, whenFull: Drop-Oldest}
+                  b: {sizeLimit: none, whenFull: refuse}
+                """);
+        Map<?, ?> document = new Yaml().load(file);
+        assertEquals(Map.of("defaultTopicRetention", "7d"), document.get("settings"));
+        assertEquals(
+                Map.of(
+                        "a",
+                        Map.of("queues", 8, "sizeLimit", "1GiB", "whenFull", "drop-oldest"),
+                        "b",
+                        Map.of("queues", 8)),
+                document.get("topics"));
+        assertEquals(file, export(file));
+    }
+
+    @Test
     void filesMeanTheSameHoweverTheyAreSaved() throws IOException {
         String text = Files.readString(SAMPLE);
         String expected = export(text);
@@ -119,6 +139,12 @@ class DeclarationsTest {
             topics:/  a: {queues: 70000} | 2: 70000 is outside
             topics:/  a b: | 2: the topic 'a b' is not valid
             topics:/  a: {compacted: true, retention: 1d} | 2: a compacted topic cannot
+            topics:/  a: {compacted: true, sizeLimit: 1g} | 2: a compacted topic cannot
+            topics:/  a:/    sizeLimit: 10 | 3: '10' is out of range
+            topics:/  a:/    whenFull: drop-oldest | 3: whenFull has no effect
+            topics:/  a: {sizeLimit: 1g, whenFull: drop} | 2: 'drop' is not one of
+            topics:/  a: {attributes: {ringmq.sizeLimit: 2000000}} | 2: a file cannot have the attribute
+            settings:/  defaultTopicRetention: 72 | 2: defaultTopicRetention '72'
             topics:/  a: {attributes: {paused.sends: true}} | 2: a file cannot have the attribute
             topics:/  - a | 1: this must be a mapping
             topics: !!set {a} | 1: tags are not supported
