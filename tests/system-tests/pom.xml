@@ -22,6 +22,7 @@
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-raft-admin</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-remoting</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringmq</groupId><artifactId>ringmq-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version><scope>test</scope>

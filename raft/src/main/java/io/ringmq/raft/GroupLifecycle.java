@@ -163,6 +163,7 @@ final class GroupLifecycle {
     }
 
     private void shutDown(Runnable closeFiles) {
+        files.log().stopWaitingForSpace();
         CompletableFuture<Void> down = new CompletableFuture<>();
         node.shutdown(status -> down.complete(null));
         if (!awaitShutdown(down)) {

@@ -4,6 +4,7 @@ import io.ringmq.raft.LeadershipGuards.WatchdogLimits;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +51,16 @@ final class LeaderEligibility {
     private final long fallbackAfterMs;
     private final IntSupplier currentTimeoutMs;
     private final Supplier<@Nullable String> externalReason;
+    private final BooleanSupplier waitsForSpace;
     private final Set<String> withheld = new ConcurrentSkipListSet<>();
     private volatile @Nullable String observedReason;
     private volatile boolean leaderlessTooLong;
+    private volatile boolean followersUnfit;
 
     private @Nullable Observation lastProgress;
     private long lastCheckMs = -1;
     private long progressMs;
+    private long excusedMs = Long.MIN_VALUE / 2;
     private long pausedInWriteMs;
     private long stuckAdviceMs;
     private long reasonAdviceMs = Long.MIN_VALUE / 2;
@@ -71,12 +75,15 @@ final class LeaderEligibility {
      * @param currentTimeoutMs supplies that timeout as recent pauses have raised it
      * @param externalReason supplies the owner's reason why this node should not lead, or null; it is called on every
      *     check
+     * @param waitsForSpace tells whether a write is waiting for disk space
      */
     LeaderEligibility(
             WatchdogLimits limits,
             int electionTimeoutMs,
             IntSupplier currentTimeoutMs,
-            Supplier<@Nullable String> externalReason) {
+            Supplier<@Nullable String> externalReason,
+            BooleanSupplier waitsForSpace) {
+        this.waitsForSpace = waitsForSpace;
         this.limits = limits;
         this.currentTimeoutMs = currentTimeoutMs;
         this.externalReason = externalReason;
@@ -144,7 +151,10 @@ final class LeaderEligibility {
             return Advice.CONTINUE;
         }
         long stuckMs = observation.nowMs - progressMs;
-        if (stuckMs >= limits.stopAfterMs()) {
+        if (isRestartFutile(observation)) {
+            excusedMs = observation.nowMs;
+        }
+        if (Math.min(stuckMs, observation.nowMs - excusedMs) >= limits.stopAfterMs()) {
             return Advice.STOP;
         }
         boolean stuck = stuckMs >= limits.handOverAfterMs() || writeHangs(observation);
@@ -153,6 +163,17 @@ final class LeaderEligibility {
         }
         stuckAdviceMs = observation.nowMs;
         return Advice.HAND_OVER;
+    }
+
+    /** Returns whether the lack of progress is due to a full disk here, or to the disks of the followers. */
+    private boolean isRestartFutile(Observation observation) {
+        boolean waitsForFollowers = followersUnfit && observation.writeMs == 0;
+        return waitsForSpace.getAsBoolean() || waitsForFollowers;
+    }
+
+    /** Records the result of {@link ParticipationRule#needsUnfitFollower}, after an advice to transfer leadership. */
+    void followersUnfit(boolean unfit) {
+        followersUnfit = unfit;
     }
 
     private void discountProcessPause(long nowMs, long writeMs) {

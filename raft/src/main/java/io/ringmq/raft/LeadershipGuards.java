@@ -1,6 +1,7 @@
 package io.ringmq.raft;
 
 import io.ringmq.raft.rpc.Introduction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param onRefused is called with the reason, once for each group that this node may neither found nor join because
  *     most of its peers have different binding settings. The node takes no part in that group
  * @param rejoins whether this node replaces its former self in a group whose log it has lost; see {@link RejoinRule}
+ * @param waitsForSpace tells whether a write of this process is waiting for disk space, for which a restart does not help
  */
 public record LeadershipGuards(
         WatchdogLimits watchdog,
@@ -24,12 +26,13 @@ public record LeadershipGuards(
         @Nullable String bootId,
         Supplier<Introduction> introduction,
         Consumer<String> onRefused,
-        boolean rejoins) {
+        boolean rejoins,
+        BooleanSupplier waitsForSpace) {
 
     /** Creates the guards of a node that reports no settings and is therefore never refused. */
     public LeadershipGuards(
             WatchdogLimits watchdog, Supplier<@Nullable String> ineligibility, @Nullable String bootId) {
-        this(watchdog, ineligibility, bootId, () -> Introduction.NONE, reason -> {}, false);
+        this(watchdog, ineligibility, bootId, () -> Introduction.NONE, reason -> {}, false, () -> false);
     }
 
     /**
@@ -64,18 +67,23 @@ public record LeadershipGuards(
     }
 
     public LeadershipGuards withIneligibility(Supplier<@Nullable String> reason) {
-        return new LeadershipGuards(watchdog, reason, bootId, introduction, onRefused, rejoins);
+        return new LeadershipGuards(watchdog, reason, bootId, introduction, onRefused, rejoins, waitsForSpace);
+    }
+
+    public LeadershipGuards withSpaceWait(BooleanSupplier waits) {
+        return new LeadershipGuards(watchdog, ineligibility, bootId, introduction, onRefused, rejoins, waits);
     }
 
     public LeadershipGuards withBootId(@Nullable String id) {
-        return new LeadershipGuards(watchdog, ineligibility, id, introduction, onRefused, rejoins);
+        return new LeadershipGuards(watchdog, ineligibility, id, introduction, onRefused, rejoins, waitsForSpace);
     }
 
     public LeadershipGuards withIntroduction(Supplier<Introduction> localIntroduction, Consumer<String> refused) {
-        return new LeadershipGuards(watchdog, ineligibility, bootId, localIntroduction, refused, rejoins);
+        return new LeadershipGuards(
+                watchdog, ineligibility, bootId, localIntroduction, refused, rejoins, waitsForSpace);
     }
 
     public LeadershipGuards withRejoining(boolean on) {
-        return new LeadershipGuards(watchdog, ineligibility, bootId, introduction, onRefused, on);
+        return new LeadershipGuards(watchdog, ineligibility, bootId, introduction, onRefused, on, waitsForSpace);
     }
 }

@@ -455,6 +455,8 @@ final class ParticipationMonitor implements ParticipationGate, Candidacy {
     }
 
     private void transferToSuccessor(JRaftGroup local, String reason, Map<RaftPeer, PeerView> responses) {
+        eligibility.followersUnfit(ParticipationRule.needsUnfitFollower(
+                local.membership().voters().size(), local.status().progress().committedIndex(), responses.values()));
         Optional<RaftPeer> next =
                 ParticipationRule.successor(local.membership().view().progress(), responses);
         if (next.isEmpty()) {

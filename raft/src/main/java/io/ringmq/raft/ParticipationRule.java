@@ -4,6 +4,7 @@ import io.ringmq.raft.GroupMembership.MembershipView.Progress;
 import io.ringmq.raft.rpc.PeerView;
 import io.ringmq.raft.rpc.PeerView.Doubt;
 import io.ringmq.raft.rpc.ReplicaOrigin;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -347,5 +348,16 @@ record ParticipationRule(RaftPeer self, UUID directory, List<RaftPeer> configure
                 })
                 .max(Comparator.comparingLong(Progress::matchIndex))
                 .map(Progress::peer);
+    }
+
+    /**
+     * Returns whether a leader cannot commit because of followers that respond, but are ineligible and lack its next
+     * entry to commit, as followers with a full disk do.
+     */
+    static boolean needsUnfitFollower(int voters, long committedIndex, Collection<PeerView> followers) {
+        long unfit = followers.stream()
+                .filter(view -> !view.standing().eligible() && view.origin().lastIndex() <= committedIndex)
+                .count();
+        return unfit > 0 && 1 + followers.size() - unfit <= voters / 2;
     }
 }

@@ -427,7 +427,12 @@ public final class RaftHost implements AutoCloseable {
                 new ParticipationRule(options.self(), replica.origin().directory(), group.members(), joins),
                 replica,
                 node,
-                new LeaderEligibility(guards.watchdog(), timeoutMs, node::followersTimeoutMs, guards.ineligibility()),
+                new LeaderEligibility(
+                        guards.watchdog(),
+                        timeoutMs,
+                        node::followersTimeoutMs,
+                        guards.ineligibility(),
+                        guards.waitsForSpace()),
                 contact,
                 new ParticipationMonitor.Schedule(
                         watchdogExecutor, background, guards.watchdog().checkIntervalMs(), System::nanoTime));

@@ -20,9 +20,10 @@ class LeaderEligibilityTest {
     private static final int ELECTION_TIMEOUT_MS = 500;
 
     private @Nullable String owner;
+    private boolean waitsForSpace;
     private int currentTimeoutMs = ELECTION_TIMEOUT_MS;
-    private final LeaderEligibility eligibility =
-            new LeaderEligibility(LIMITS, ELECTION_TIMEOUT_MS, () -> currentTimeoutMs, () -> owner);
+    private final LeaderEligibility eligibility = new LeaderEligibility(
+            LIMITS, ELECTION_TIMEOUT_MS, () -> currentTimeoutMs, () -> owner, () -> waitsForSpace);
 
     @Nested
     class ByItsProgress {
@@ -67,6 +68,27 @@ class LeaderEligibilityTest {
                             "25000 HAND_OVER",
                             "30000 STOP"),
                     runChecks(30_500, 1, 1_000, 7, 0));
+        }
+
+        private List<String> stops(long forMs, long writeMs) {
+            return runChecks(forMs, 1, 1_000, 7, writeMs).stream()
+                    .filter(advice -> advice.endsWith("STOP"))
+                    .toList();
+        }
+
+        @Test
+        void theTimeToStopBeginsAfterAWaitForDiskSpace() {
+            waitsForSpace = true;
+            assertEquals(List.of(), stops(100_000, 60_000));
+            waitsForSpace = false;
+            assertEquals(List.of("129500 STOP"), stops(30_000, 60_000));
+        }
+
+        @Test
+        void unfitFollowersExcuseOnlyALeaderWhoseOwnDiskWorks() {
+            eligibility.followersUnfit(true);
+            assertEquals(List.of(), stops(100_000, 0));
+            assertEquals(List.of("129500 STOP"), stops(30_000, 60_000));
         }
 
         @Test

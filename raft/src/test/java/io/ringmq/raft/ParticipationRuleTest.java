@@ -350,6 +350,15 @@ class ParticipationRuleTest {
         }
 
         @Test
+        void anUnfitFollowerIsNeededOnlyIfTheOthersAreNoMajority() {
+            assertTrue(ParticipationRule.needsUnfitFollower(3, 0, List.of(view(false), view(false))));
+            assertTrue(ParticipationRule.needsUnfitFollower(3, 0, List.of(view(false))));
+            assertFalse(ParticipationRule.needsUnfitFollower(3, 0, List.of(view(false), view(true))));
+            assertFalse(ParticipationRule.needsUnfitFollower(3, -1, List.of(view(false))), "it has the next entry");
+            assertFalse(ParticipationRule.needsUnfitFollower(3, 0, List.of()));
+        }
+
+        @Test
         void anIneligibleOrUnreachableVoterIsNoSuccessor() {
             assertEquals(Optional.empty(), ParticipationRule.successor(others, Map.of(A, view(false), D, view(true))));
         }

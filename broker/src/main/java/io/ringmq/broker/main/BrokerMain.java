@@ -15,6 +15,7 @@ import io.ringmq.server.process.ServerLog;
 import io.ringmq.server.settings.ConfigException;
 import io.ringmq.server.settings.SettingSources;
 import io.ringmq.server.settings.SettingVariables;
+import io.ringmq.store.disk.DiskFullException;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
@@ -158,6 +159,11 @@ public final class BrokerMain implements Callable<Integer> {
         try {
             return start.run();
         } catch (ConfigException | ConnectionFailedException | TlsException | IOException e) {
+            if (DiskFullException.isCauseOf(e)) {
+                // The settings are right, so a supervisor should try again.
+                System.err.println("broker: the disk is full; free a few MiB and start again: " + e.getMessage());
+                return EXIT_FAILED;
+            }
             String reason = e instanceof AccessDeniedException closed ? " " + TextFile.reason(closed) : "";
             System.err.println("broker: " + e.getMessage() + reason + remedy(e) + LIMITS.explain(e));
             return EXIT_BAD_CONFIGURATION;

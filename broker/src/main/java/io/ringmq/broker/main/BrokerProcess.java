@@ -170,7 +170,7 @@ public final class BrokerProcess implements AutoCloseable {
             drainGrpc = NodeGrpc.open(config, services, loops, resources);
         }
         stopBlockers = host::stopBlockers;
-
+        NodeReserve.keepFilled(data.reserve(), timer, resources);
         startScrubbing(scrubber);
         watch(timer, space);
         if (certificates != null) {
@@ -187,6 +187,7 @@ public final class BrokerProcess implements AutoCloseable {
                         .mapToLong(RetentionFeature::storedBytes)
                         .sum(),
                 () -> rings.stream().flatMap(RingSlot::retention).anyMatch(RetentionFeature::waitsForUpload));
+        space.refuseOn(() -> NodeReserve.shortage(data.reserve()));
         space.check();
         return space;
     }
@@ -234,12 +235,14 @@ public final class BrokerProcess implements AutoCloseable {
 
     private DataDirectory claimData() throws IOException {
         DataDirectory data = resources.add(DataDirectory.lock(config.node().dataDir()));
+        data.openReserve(config.storage().minFreeDiskBytes());
         data.claim(config.node().clusterName(), config.node().nodeId());
         List<String> rings =
                 config.node().rings().stream().map(RingEndpoint::groupName).toList();
         data.expectRings(rings);
         DroppedRings.check(config.node(), rings);
         data.checkForRestore(rings);
+        NodeReserve.loadLibraries(config.node().dataDir(), data.reserve());
         memory.log();
         return data;
     }
@@ -256,6 +259,7 @@ public final class BrokerProcess implements AutoCloseable {
                         founders.self(), config.network().bindAddress())
                 .withGuards(LeadershipGuards.defaults()
                         .withIneligibility(space::refusalReason)
+                        .withSpaceWait(data.reserve()::hasWaitingWrites)
                         .withIntroduction(introduction, reason -> onSettingsConflict(data, reason))
                         .withBootId(BootId.read())
                         .withRejoining(config.node().bootstrap().rejoinVolume().isPresent()))
@@ -343,7 +347,8 @@ public final class BrokerProcess implements AutoCloseable {
                 routes,
                 certificates,
                 memory.limits(),
-                config.memory().defaultRequestBytes()));
+                config.memory().defaultRequestBytes(),
+                data.space()));
         try {
             LOG.info("a nameserver in this process listens on port {}", nameserver.start());
         } catch (ConnectionFailedException e) {

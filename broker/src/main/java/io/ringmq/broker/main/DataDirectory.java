@@ -3,6 +3,8 @@ package io.ringmq.broker.main;
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.raft.snapshot.InstallDirectory;
 import io.ringmq.remoting.settings.TextFile;
+import io.ringmq.server.process.SpaceSource;
+import io.ringmq.store.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *  dataDir/LAST-START.guard  present while LAST-START is updated
  *  dataDir/MAINTENANCE    present if the node is in maintenance
  *  dataDir/RESTORING      present until a restore from a backup is complete, see RestoreTarget
+ *  dataDir/disk.reserve   holds space for the time when the disk is full, see DiskReserve
  *  dataDir/audit/         the audit log, with access control
  *  dataDir/namesrv/       the data of the embedded nameserver
  *  dataDir/RING/raft/     log, its index and checkpoint, raft-meta
@@ -56,6 +59,7 @@ final class DataDirectory implements AutoCloseable {
     private final Path root;
     private final FileChannel lockFile;
     private @Nullable NodeIdentity claimed;
+    private volatile @Nullable DiskReserve reserve;
 
     /** The file system of the directory. It is kept because finding it reads the table of all mounts. */
     private volatile @Nullable FileStore fileStore;
@@ -96,6 +100,22 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Opens the reserve of a running node, which counts as free space and is closed with the directory. */
+    void openReserve(long minFreeDiskBytes) throws IOException {
+        reserve = NodeReserve.open(root, minFreeDiskBytes);
+    }
+
+    /** Returns the reserve, which must be open. */
+    DiskReserve reserve() {
+        return Objects.requireNonNull(reserve);
+    }
+
+    /** Returns the source of space for small files. */
+    SpaceSource space() {
+        DiskReserve open = reserve;
+        return open == null ? SpaceSource.NONE : open::makeRoomAfter;
+    }
+
     /**
      * Ensures that the directory belongs to this node.
      *
@@ -118,7 +138,7 @@ final class DataDirectory implements AutoCloseable {
     synchronized void recordLevel(int level) {
         NodeIdentity identity = Objects.requireNonNull(claimed);
         try {
-            claimed = level > identity.level() ? identity.raise(root, level) : identity;
+            space().write(() -> claimed = level > identity.level() ? identity.raise(root, level) : identity);
         } catch (IOException e) {
             LOG.error("feature level {} is not written to {}; the next start tries again", level, root, e);
         }
@@ -128,7 +148,7 @@ final class DataDirectory implements AutoCloseable {
     void recordRetired(String ring, boolean retired) {
         try {
             if (retired) {
-                DurableFile.write(ring(ring), RETIRED, "");
+                space().write(() -> DurableFile.write(ring(ring), RETIRED, ""));
                 LOG.info("ring {} is retired; remove it from rings, and then delete {}", ring, ring(ring));
             } else {
                 DurableFile.delete(ring(ring), RETIRED);
@@ -200,7 +220,7 @@ final class DataDirectory implements AutoCloseable {
                 Stream.concat(rings.stream(), storedRings().stream()).distinct().toList()) {
             directories.add(ring(ring));
         }
-        RestoredData.check(root, this::touchLock, directories);
+        RestoredData.check(root, this::touchLock, directories, space());
     }
 
     private void touchLock() throws IOException {
@@ -210,7 +230,7 @@ final class DataDirectory implements AutoCloseable {
 
     /** Returns the node's maintenance state. */
     Maintenance maintenance(Clock clock) {
-        return Maintenance.of(root, clock);
+        return Maintenance.of(root, clock, space());
     }
 
     /** Returns the directory of the audit log. */
@@ -223,14 +243,17 @@ final class DataDirectory implements AutoCloseable {
         return root.resolve("namesrv");
     }
 
-    /** Returns the usage of the directory's file system. */
+    /** Returns the usage of the directory's file system, in which the reserve counts as free. */
     DiskUsage usage() throws IOException {
         FileStore store = fileStore;
         if (store == null) {
             store = Files.getFileStore(root);
             fileStore = store;
         }
-        return usageOf(store);
+        DiskReserve open = reserve;
+        long reservedBytes = open == null ? 0 : open.sizeBytes();
+        DiskUsage usage = usageOf(store);
+        return new DiskUsage(Math.max(0, usage.usedBytes() - reservedBytes), usage.usableBytes() + reservedBytes);
     }
 
     static DiskUsage usageOf(FileStore store) throws IOException {
@@ -272,6 +295,11 @@ final class DataDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        lockFile.close();
+        DiskReserve open = reserve;
+        try (lockFile) {
+            if (open != null) {
+                open.close();
+            }
+        }
     }
 }

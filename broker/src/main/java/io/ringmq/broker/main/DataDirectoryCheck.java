@@ -1,5 +1,6 @@
 package io.ringmq.broker.main;
 
+import io.ringmq.store.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -25,7 +26,8 @@ final class DataDirectoryCheck {
     private static final Pattern OWN_NAME =
             Pattern.compile("[0-9-]+(\\.(sst|log|blob|tmp))?|[a-z]+(-[a-z0-9]+)*(\\.(log|json))?|[A-Z]+(-[0-9]+)?");
 
-    private static final List<String> OWN_ENTRIES = List.of("LOCK", "IDENTITY", "MAINTENANCE", "audit", "namesrv");
+    private static final List<String> OWN_ENTRIES =
+            List.of("LOCK", "IDENTITY", "MAINTENANCE", DiskReserve.FILE, "audit", "namesrv");
 
     private DataDirectoryCheck() {}
 

@@ -3,15 +3,17 @@ package io.ringmq.broker.main;
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses writes before the disk is full, so that the log never hits ENOSPC in the middle of an append, which would
- * stop the node. Reads continue, and writes are accepted again once there is space.
+ * Refuses messages before the disk is full, so that space remains for the writes of consumers and for the state.
+ * Reads continue, and writes are accepted again once there is space.
  */
 final class DiskSpace implements WriteGate {
     /** The pause between checks. The reserve must hold what producers write in this time, which can be tens of MiB. */
@@ -25,6 +27,7 @@ final class DiskSpace implements WriteGate {
     private final BooleanSupplier waitsForBackup;
     private volatile @Nullable String refusalReason;
     private volatile long sizeBytes;
+    private volatile Supplier<@Nullable String> shortage = () -> null;
 
     /** The source of the disk usage. */
     @FunctionalInterface
@@ -90,9 +93,14 @@ final class DiskSpace implements WriteGate {
         return usage == null ? -1 : usage.usableBytes();
     }
 
+    /** Also refuses writes, whatever is free, while this supplier gives a reason. */
+    void refuseOn(Supplier<@Nullable String> reason) {
+        shortage = reason;
+    }
+
     /** Queries the disk again. */
     void check() {
-        String reason = reason();
+        String reason = Optional.ofNullable(shortage.get()).orElse(reason());
         if ((reason == null) != (refusalReason == null)) {
             if (reason == null) {
                 LOG.info("there is disk space again, writes are accepted");

@@ -92,6 +92,7 @@ final class HostedRing implements AutoCloseable {
     @Override
     public void close() throws Exception {
         uploads.await(ring.group().name(), ring.backup()::finish);
+        storage.stopWaitingForSpace();
         ring.close();
         ring.unregister()
                 .completeOnTimeout(null, UNREGISTER_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -1,6 +1,7 @@
 package io.ringmq.broker.main;
 
 import io.ringmq.raft.Candidacy;
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,22 +31,24 @@ final class Maintenance {
 
     private final Path directory;
     private final Clock clock;
+    private final SpaceSource space;
     private final List<Candidacy> rings = new ArrayList<>();
     private boolean on;
 
-    private Maintenance(Path directory, Clock clock, boolean on) {
+    private Maintenance(Path directory, Clock clock, SpaceSource space, boolean on) {
         this.directory = directory;
         this.clock = clock;
+        this.space = space;
         this.on = on;
     }
 
     /** Reads the state from the directory. */
-    static Maintenance of(Path directory, Clock clock) {
+    static Maintenance of(Path directory, Clock clock, SpaceSource space) {
         boolean on = Files.exists(directory.resolve(FILE));
         if (on) {
             LOG.warn("this node is in maintenance: it leads no ring until raft-admin maintenance off");
         }
-        return new Maintenance(directory, clock, on);
+        return new Maintenance(directory, clock, space, on);
     }
 
     synchronized boolean isOn() {
@@ -59,7 +62,8 @@ final class Maintenance {
      */
     synchronized void set(boolean nowOn) throws IOException {
         if (nowOn) {
-            DurableFile.write(directory, FILE, "ringmq-maintenance 1\nsince=" + clock.instant() + "\n");
+            space.write(
+                    () -> DurableFile.write(directory, FILE, "ringmq-maintenance 1\nsince=" + clock.instant() + "\n"));
         } else {
             DurableFile.delete(directory, FILE);
         }

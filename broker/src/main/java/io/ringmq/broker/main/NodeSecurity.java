@@ -34,7 +34,7 @@ final class NodeSecurity {
         }
         Path file = settings.superUserFile().orElse(null);
         Credentials firstUser = file == null ? null : Credentials.read(file);
-        AuditFiles files = resources.add(new AuditFiles(data.audit(), Clock.systemUTC()));
+        AuditFiles files = resources.add(new AuditFiles(data.audit(), Clock.systemUTC(), data.space()));
         try {
             return new AccessControl(
                     settings.access().mode() == AccessSettings.Mode.ENFORCING,

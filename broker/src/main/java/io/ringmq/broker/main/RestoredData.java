@@ -1,6 +1,7 @@
 package io.ringmq.broker.main;
 
 import io.ringmq.broker.ring.RestoredFlag;
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ final class RestoredData {
      *
      * @param rings the directories of the rings
      */
-    static void check(Path root, LockFile lock, List<Path> rings) throws IOException {
+    static void check(Path root, LockFile lock, List<Path> rings, SpaceSource space) throws IOException {
         Path lastStart = root.resolve(LAST_START);
         boolean marked = Files.exists(root.resolve(MARK));
         boolean copied = Files.exists(lastStart) && !isRecorded(root, LOCK) && !isRecorded(root, GUARD);
@@ -62,7 +63,7 @@ final class RestoredData {
             DurableFile.delete(root, MARK);
         }
         try {
-            recordStart(root, lock);
+            space.write(() -> recordStart(root, lock));
         } catch (IOException e) {
             // A node with a full disk must be able to start, in order to free space.
             LOG.warn(

@@ -35,8 +35,11 @@ import io.ringmq.remoting.transport.ServerOptions;
 import io.ringmq.remoting.transport.Workers;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.BytesRead;
+import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CommitLogOptions;
 import io.ringmq.store.disk.NioDisk;
+import io.ringmq.store.disk.ReservedDisk;
+import io.ringmq.store.disk.SpaceWait;
 import io.ringmq.store.state.RocksOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,15 +85,15 @@ final class RingHosting {
     HostedRing open(RingEndpoint endpoint, Runnable replaceFiles) throws IOException {
         Closer resources = new Closer();
         try {
-            InstallDirectory install = data.install(endpoint.groupName());
-            install.complete();
+            InstallDirectory install = space().whenRoom(() -> completedInstall(endpoint));
             InstallOptions installing =
                     new InstallOptions(install, config.storage().snapshots().copyBytesPerSecond(), replaceFiles);
             SnapshotFiles snapshots = SnapshotFiles.open(data.snapshots(endpoint.groupName()), endpoint.groupName());
             RingStorage storage = resources.add(new RingStorage(
                     data.state(endpoint.groupName()),
                     new RocksOptions(config.storage().state().memoryBytes(), BLOCK_CACHE_BYTES),
-                    snapshots));
+                    snapshots,
+                    data.reserve()));
             DutyPool executor = resources.add(
                     new DutyPool(endpoint.name() + "-duty", config.network().workerThreads()));
             Workers workers = workers(endpoint, resources);
@@ -110,7 +113,7 @@ final class RingHosting {
                     .check(endpoint.name(), ring.group().membership().voters());
             resources.add(services.maintenance().follow(ring.candidacy()));
             StateFlusher flushing =
-                    new StateFlusher(storage::flush, storage::unflushedBytes, services.timer(), executor);
+                    new StateFlusher(storage::flushIfRoom, storage::unflushedBytes, services.timer(), executor);
             resources.add(flushing).every(config.storage().state().flushIntervalMs());
             RemotingServer server = resources.add(new RemotingServer(
                     serverOptions(endpoint),
@@ -198,7 +201,19 @@ final class RingHosting {
 
     /** Replaces the files of a closed ring with a complete copy. */
     void replaceFiles(RingEndpoint endpoint) throws IOException {
-        boolean unused = data.install(endpoint.groupName()).commit(logOptions(config));
+        InstallDirectory install = data.install(endpoint.groupName());
+        // Opening the ring completes a replacement that has begun.
+        boolean unused = space().whenRoom(() -> install.isCommitted() || install.commit(logOptions(config)));
+    }
+
+    private InstallDirectory completedInstall(RingEndpoint endpoint) throws IOException {
+        InstallDirectory install = data.install(endpoint.groupName());
+        install.complete();
+        return install;
+    }
+
+    private RingSpace space() {
+        return NodeReserve.spaceOf(data.reserve(), new SpaceWait());
     }
 
     private SnapshotOptions snapshotOptions(SnapshotFiles files, RingStorage storage, InstallOptions install) {
@@ -216,7 +231,7 @@ final class RingHosting {
         RaftGroupOptions options = new RaftGroupOptions(
                 name,
                 members,
-                new NioDisk(files),
+                new ReservedDisk(new NioDisk(files), data.reserve(), CommitLog::isSegment),
                 logOptions(config),
                 new RaftTiming(
                         raft.electionTimeoutMs(),

@@ -27,7 +27,7 @@ final class RingSlot implements AutoCloseable {
     private final RingEndpoint endpoint;
     private volatile @Nullable HostedRing ring;
     private volatile @Nullable Throwable replacementFailure;
-    private boolean closed;
+    private volatile boolean closed;
 
     RingSlot(RingHosting hosting, RingEndpoint endpoint) {
         this.hosting = hosting;
@@ -116,12 +116,14 @@ final class RingSlot implements AutoCloseable {
         }
     }
 
-    /** Returns the ring's failure, if it has failed permanently in this process. */
+    /** Returns the ring's failure, if it has failed permanently in this process. Closing fails the writes that wait for
+     * disk space, which does not count. */
     Optional<Throwable> failure() {
         HostedRing current = ring;
-        return replacementFailure != null || current == null
+        Optional<Throwable> failure = replacementFailure != null || current == null
                 ? Optional.ofNullable(replacementFailure)
                 : current.failure();
+        return failure.filter(unused -> !closed);
     }
 
     @Override

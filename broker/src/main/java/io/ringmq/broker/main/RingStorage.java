@@ -14,10 +14,13 @@ import io.ringmq.raft.snapshot.SnapshotFiles;
 import io.ringmq.raft.snapshot.SnapshotOptions.ReplicaState;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.FramePosition;
+import io.ringmq.store.disk.DiskReserve;
+import io.ringmq.store.disk.SpaceWait;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.RocksOptions;
 import io.ringmq.store.state.RocksStateStore;
 import io.ringmq.store.state.StateDamagedException;
+import io.ringmq.store.state.StateStoreException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,12 +43,15 @@ final class RingStorage implements ReplicaState, AutoCloseable {
     private final Path directory;
     private final RocksOptions options;
     private final SnapshotFiles snapshots;
+    private final SpaceWait spaceWait = new SpaceWait();
+    private final RingSpace space;
     private final CompletableFuture<CommitLog> log = new CompletableFuture<>();
     private volatile RocksStateStore store;
     private volatile long flushedIndex;
     private volatile Supplier<Map<Family, Long>> liveBytes = Map::of;
 
-    RingStorage(Path directory, RocksOptions options, SnapshotFiles snapshots) {
+    RingStorage(Path directory, RocksOptions options, SnapshotFiles snapshots, DiskReserve reserve) throws IOException {
+        this.space = NodeReserve.spaceOf(reserve, spaceWait);
         this.directory = directory;
         this.options = options;
         this.snapshots = snapshots;
@@ -53,7 +59,7 @@ final class RingStorage implements ReplicaState, AutoCloseable {
     }
 
     /** Opens the store. A damaged state is set aside and rebuilt, like a missing one. */
-    private RocksStateStore openOrRebuildStore() {
+    private RocksStateStore openOrRebuildStore() throws IOException {
         try {
             return openStore();
         } catch (StateDamagedException e) {
@@ -68,10 +74,10 @@ final class RingStorage implements ReplicaState, AutoCloseable {
         }
     }
 
-    private RocksStateStore openStore() {
+    private RocksStateStore openStore() throws IOException {
         // A flush before the group is open only has to wait for the log itself.
-        RocksStateStore opened =
-                RocksStateStore.open(directory, options, () -> log.join().force());
+        RocksStateStore opened = space.whenRoom(
+                () -> RocksStateStore.open(directory, options, () -> log.join().force(), space));
         flushedIndex = opened.appliedIndex();
         return opened;
     }
@@ -115,7 +121,7 @@ final class RingStorage implements ReplicaState, AutoCloseable {
 
     private void restore() {
         try {
-            snapshots.restore(directory);
+            var unused = space.whenRoom(() -> Optional.ofNullable(snapshots.restore(directory)));
         } catch (SnapshotException e) {
             LOG.warn("no snapshot can be used, the state is rebuilt from the log", e);
         } catch (IOException e) {
@@ -155,9 +161,38 @@ final class RingStorage implements ReplicaState, AutoCloseable {
         return position == null ? opened.startOffset() : position.endOffset();
     }
 
-    /** Makes the state durable, if there is anything new, and starts freeing the disk space of deleted values. */
+    /**
+     * Makes the state durable, if there is anything new, and starts freeing the disk space of deleted values.
+     *
+     * @throws StateStoreException also if the disk has no room for a flush and a snapshot
+     */
     @Override
     public synchronized void flush() {
+        if (!space.admitsFlush(store.flushBytes() + manifestBytes())) {
+            throw new StateStoreException("the disk is too full to flush the state in " + directory);
+        }
+        flushAndReclaim();
+    }
+
+    /** Like {@link #flush}, but does nothing without room. The log has everything, so that only prolongs a restart. */
+    synchronized void flushIfRoom() {
+        if (store.appliedIndex() == flushedIndex || space.admitsFlush(store.flushBytes())) {
+            flushAndReclaim();
+        }
+    }
+
+    /** Returns the size of RocksDB's list of files, which a checkpoint copies. */
+    private long manifestBytes() {
+        File[] files = directory.toFile().listFiles((parent, name) -> name.startsWith("MANIFEST-"));
+        return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    /** Makes a write that waits for disk space fail, now or later, so that the ring can close. */
+    void stopWaitingForSpace() {
+        spaceWait.stop();
+    }
+
+    private void flushAndReclaim() {
         long applied = store.appliedIndex();
         if (applied > flushedIndex) {
             store.flush();
@@ -168,6 +203,7 @@ final class RingStorage implements ReplicaState, AutoCloseable {
 
     @Override
     public void checkpoint(Path copy) {
+        space.makeRoom(store.flushBytes() + manifestBytes());
         store.checkpoint(copy);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.Candidacy;
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class MaintenanceTest {
 
     @Test
     void maintenanceSurvivesRestartsAndAppliesToEveryRing() throws Exception {
-        Maintenance maintenance = Maintenance.of(dir, CLOCK);
+        Maintenance maintenance = Maintenance.of(dir, CLOCK, SpaceSource.NONE);
         Ring first = new Ring();
         AutoCloseable following = maintenance.follow(first);
         assertFalse(maintenance.isOn());
@@ -57,14 +58,14 @@ class MaintenanceTest {
         assertEquals(
                 "ringmq-maintenance 1\nsince=2026-01-02T03:04:05Z\n", Files.readString(dir.resolve("MAINTENANCE")));
 
-        Maintenance restarted = Maintenance.of(dir, CLOCK);
+        Maintenance restarted = Maintenance.of(dir, CLOCK, SpaceSource.NONE);
         assertTrue(restarted.isOn());
         Ring opened = new Ring();
         restarted.follow(opened);
         assertEquals(Set.of("maintenance"), opened.reasons());
         restarted.set(false);
         assertEquals(Set.of(), opened.reasons());
-        assertFalse(Maintenance.of(dir, CLOCK).isOn());
+        assertFalse(Maintenance.of(dir, CLOCK, SpaceSource.NONE).isOn());
 
         following.close();
         maintenance.set(false);
@@ -74,7 +75,7 @@ class MaintenanceTest {
     @Test
     void aChangeThatCannotBePersistedHasNoEffect() throws IOException {
         Path gone = Files.createDirectory(dir.resolve("gone"));
-        Maintenance maintenance = Maintenance.of(gone, CLOCK);
+        Maintenance maintenance = Maintenance.of(gone, CLOCK, SpaceSource.NONE);
         Ring ring = new Ring();
         maintenance.follow(ring);
         Files.delete(gone);

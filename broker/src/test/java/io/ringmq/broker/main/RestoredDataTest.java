@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class RestoredDataTest {
     }
 
     private static boolean startsAsRestored(Path root) throws IOException {
-        RestoredData.check(root, () -> touchLock(root), List.of(root.resolve("ring")));
+        RestoredData.check(root, () -> touchLock(root), List.of(root.resolve("ring")), SpaceSource.NONE);
         return RestoredData.markOf(root.resolve("ring")).isSet();
     }
 
@@ -86,7 +87,8 @@ class RestoredDataTest {
             throw new IllegalStateException("killed");
         };
         assertThrows(
-                IllegalStateException.class, () -> RestoredData.check(data, killed, List.of(data.resolve("ring"))));
+                IllegalStateException.class,
+                () -> RestoredData.check(data, killed, List.of(data.resolve("ring")), SpaceSource.NONE));
     }
 
     private void awaitClockTick() throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.raft.snapshot.SnapshotFiles;
+import io.ringmq.store.disk.DiskReserve;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.RocksOptions;
 import io.ringmq.store.state.RocksStateStore;
@@ -31,7 +32,8 @@ class RingStorageTest {
         // A store leaves this behind after it has read damaged data.
         Files.write(state.resolve("DAMAGED"), new byte[0]);
         SnapshotFiles snapshots = SnapshotFiles.open(root.resolve("snapshots"), "ring");
-        try (RingStorage storage = new RingStorage(state, RocksOptions.defaults(), snapshots)) {
+        try (DiskReserve reserve = NodeReserve.open(root, 0);
+                RingStorage storage = new RingStorage(state, RocksOptions.defaults(), snapshots, reserve)) {
             assertEquals(0, storage.appliedIndex());
         }
         assertFalse(Files.exists(state.resolve("DAMAGED")));

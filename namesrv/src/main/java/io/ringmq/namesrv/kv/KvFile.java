@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -27,9 +28,16 @@ public final class KvFile implements KvStorage {
     private static final JsonFactory JSON = new JsonFactory();
 
     private final Path file;
+    private final SpaceSource space;
 
     /** Creates a storage for a file that need not exist. Its directory is created on the first save. */
     public KvFile(Path file) {
+        this(file, SpaceSource.NONE);
+    }
+
+    /** Creates a storage that takes space from a source when the disk is full. */
+    public KvFile(Path file, SpaceSource space) {
+        this.space = space;
         this.file = file.toAbsolutePath();
     }
 
@@ -47,6 +55,10 @@ public final class KvFile implements KvStorage {
 
     @Override
     public void save(KvConfig table) throws IOException {
+        space.write(() -> replace(table));
+    }
+
+    private void replace(KvConfig table) throws IOException {
         Path directory = directory();
         Files.createDirectories(directory);
         Path fresh = file.resolveSibling(file.getFileName() + ".tmp");

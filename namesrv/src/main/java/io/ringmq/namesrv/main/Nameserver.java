@@ -23,6 +23,7 @@ import io.ringmq.server.http.HealthPort;
 import io.ringmq.server.http.HttpServer;
 import io.ringmq.server.http.MonitoringEndpoints;
 import io.ringmq.server.process.AuditFiles;
+import io.ringmq.server.process.SpaceSource;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.OptionalInt;
@@ -68,30 +69,38 @@ public final class Nameserver implements AutoCloseable {
 
     /** Creates a nameserver with the given route table, which may be of any size. */
     public Nameserver(NameserverConfig config, LiveRoutes routes) throws IOException {
-        this(config, routes, config.tls().files(), ProcessLimits.DEFAULT, Share.NAMESERVER_REQUESTS.ofThisProcess());
+        this(
+                config,
+                routes,
+                config.tls().files(),
+                ProcessLimits.DEFAULT,
+                Share.NAMESERVER_REQUESTS.ofThisProcess(),
+                SpaceSource.NONE);
     }
 
     /**
      * Creates a nameserver embedded in a broker, whose ports all have the same certificate and limits.
      *
      * @param maxRequestBytes the limit for requests in flight
+     * @param space supplies space for the nameserver's files on a full disk
      */
     public Nameserver(
             NameserverConfig config,
             LiveRoutes routes,
             @Nullable TlsFiles certificates,
             ProcessLimits limits,
-            long maxRequestBytes)
+            long maxRequestBytes,
+            SpaceSource space)
             throws IOException {
         this.routes = routes;
         externalPort = config.externalPort();
         this.certificates = certificates;
-        KvStore settings = KvStore.open(new KvFile(config.kvFile()));
+        KvStore settings = KvStore.open(new KvFile(config.kvFile(), space));
         AdminKey key = config.access().readKey();
         Clock clock = Clock.systemUTC();
         auditFiles = config.access().mode() == AccessSettings.Mode.DISABLED
                 ? null
-                : new AuditFiles(config.dataDir().resolve("audit"), clock);
+                : new AuditFiles(config.dataDir().resolve("audit"), clock, space);
         audit = auditFiles == null ? null : new AuditLog(auditFiles::append, clock);
         Gate gate = key == null || audit == null
                 ? null

@@ -5,6 +5,8 @@ import io.ringmq.remoting.transport.MemoryPlan.Share;
 import io.ringmq.remoting.transport.ThrottledLog;
 import io.ringmq.server.access.AuditLog.Trail;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -34,6 +36,7 @@ public final class AuditFiles implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 2_000;
 
     private final Path directory;
+    private final SpaceSource space;
     private final long fileBytes;
     private final ThrottledLog failures;
     private final AtomicLong waitingChars = new AtomicLong();
@@ -44,19 +47,25 @@ public final class AuditFiles implements AutoCloseable {
                 return thread;
             });
 
-    /** @throws IOException if the files in this directory cannot be written */
-    public AuditFiles(Path directory, Clock clock) throws IOException {
-        this(directory, clock, FILE_BYTES);
+    /**
+     * Opens the files.
+     *
+     * @param space supplies space on a full disk, but only for changes, because anyone can cause refusals
+     * @throws IOException if the files in this directory cannot be written
+     */
+    public AuditFiles(Path directory, Clock clock, SpaceSource space) throws IOException {
+        this(directory, clock, space, FILE_BYTES);
     }
 
-    AuditFiles(Path directory, Clock clock, long fileBytes) throws IOException {
+    AuditFiles(Path directory, Clock clock, SpaceSource space, long fileBytes) throws IOException {
         failures = new ThrottledLog(LOG, clock::millis);
         this.directory = directory;
+        this.space = space;
         this.fileBytes = fileBytes;
         try {
-            Files.createDirectories(directory);
+            space.write(() -> Files.createDirectories(directory));
             for (Trail trail : Trail.values()) {
-                write(trail, "");
+                write(trail, "", space);
             }
         } catch (FileSystemException e) {
             throw new IOException("the audit log cannot be written: " + e.getFile() + " " + TextFile.reason(e), e);
@@ -64,12 +73,9 @@ public final class AuditFiles implements AutoCloseable {
     }
 
     /** Opens the file each time, so that operators may move it away. */
-    private void write(Trail trail, String text) throws IOException {
-        Path file = Files.write(
-                file(trail, 0),
-                text.getBytes(StandardCharsets.UTF_8),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+    private void write(Trail trail, String text, SpaceSource source) throws IOException {
+        Path file = file(trail, 0);
+        source.write(() -> appendWhole(file, StandardCharsets.UTF_8.encode(text)));
         if (Files.size(file) < fileBytes) {
             return;
         }
@@ -79,6 +85,21 @@ public final class AuditFiles implements AutoCloseable {
             }
         }
         Files.createFile(file);
+    }
+
+    /** Appends all bytes or none, so that a full disk leaves no part of a line. */
+    private static void appendWhole(Path file, ByteBuffer bytes) throws IOException {
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            long sizeBytes = out.size();
+            try {
+                while (bytes.hasRemaining()) {
+                    out.write(bytes);
+                }
+            } catch (IOException e) {
+                out.truncate(sizeBytes);
+                throw e;
+            }
+        }
     }
 
     private Path file(Trail trail, int age) {
@@ -97,7 +118,7 @@ public final class AuditFiles implements AutoCloseable {
             writer.execute(() -> {
                 waitingChars.addAndGet(-line.length());
                 try {
-                    write(trail, line + "\n");
+                    write(trail, line + "\n", isChange ? space : SpaceSource.NONE);
                 } catch (IOException e) {
                     failures.warn("the audit log cannot be written (" + e + "), and has lost the line " + line);
                 }

@@ -25,7 +25,7 @@ class AuditFilesTest {
     @ValueSource(strings = {"audit", "data (old) 100%d"})
     void manyRefusalsTakeBoundedSpaceAndDisplaceNoChange(String name) throws IOException {
         Path directory = root.resolve(name);
-        try (AuditFiles files = new AuditFiles(directory, Clock.systemUTC(), 1_000)) {
+        try (AuditFiles files = new AuditFiles(directory, Clock.systemUTC(), SpaceSource.NONE, 1_000)) {
             files.append(Trail.CHANGES, "ä");
             for (int i = 0; i < 200; i++) {
                 files.append(Trail.REFUSALS, "r".repeat(99));
@@ -42,6 +42,6 @@ class AuditFilesTest {
     @Test
     void anUnwritableFileFailsStartup() throws IOException {
         Files.createDirectory(root.resolve("changes.log"));
-        assertThrows(IOException.class, () -> new AuditFiles(root, Clock.systemUTC()));
+        assertThrows(IOException.class, () -> new AuditFiles(root, Clock.systemUTC(), SpaceSource.NONE));
     }
 }

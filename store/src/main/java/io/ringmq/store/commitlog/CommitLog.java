@@ -2,6 +2,8 @@ package io.ringmq.store.commitlog;
 
 import io.ringmq.store.BytesRead;
 import io.ringmq.store.disk.Disk;
+import io.ringmq.store.disk.DiskFullException;
+import io.ringmq.store.disk.SpaceWait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread appends, truncates and resets. Any thread may read or force. The first I/O error of a write fails the
  * log: that call and all later writes throw {@link LogFailedException}, and a force is never retried. Reads throw
  * {@link java.io.UncheckedIOException} on an I/O error and {@link CorruptLogException} on damaged bytes.
+ *
+ * <p>A {@link DiskFullException} does not fail the log. The change waits for space and is repeated, while other threads
+ * can read, force and delete segments.
  */
 public final class CommitLog implements AutoCloseable {
     private final CommitLogOptions options;
@@ -33,6 +38,7 @@ public final class CommitLog implements AutoCloseable {
     private final Quarantine quarantine;
     private final DamageReports damage = new DamageReports();
     private final Object repairLock = new Object();
+    private final SpaceWait space = new SpaceWait(this);
     private final NavigableSet<Long> confIndexes;
     private final Collection<SegmentLease> leases = new CopyOnWriteArrayList<>();
     private final List<LongConsumer> storedListeners = new CopyOnWriteArrayList<>();
@@ -139,20 +145,34 @@ public final class CommitLog implements AutoCloseable {
     private void write(List<FrameInput> frames) throws IOException {
         Extent before = extent;
         FrameWriter.Written written = writer.write(frames, before.end());
-        long next = before.end().index() + 1;
-        for (IndexEntry entry : written.entries()) {
-            index.add(next, entry);
-            if (entry.type() == FrameType.CONF) {
-                confIndexes.add(next);
-            }
-            next++;
-        }
+        addToIndex(before.end().index() + 1, written.entries());
         ChainPoint durable = options.flushMode() == FlushMode.SYNC ? written.end() : written.rolledAt();
         if (durable != null) {
             mark.forcedTo(durable, mark.truncations(), written.rolledAt() != null);
         }
         extent = new Extent(before.first(), written.end());
         preallocator.onEndMoved(written.end().endOffset());
+    }
+
+    private void addToIndex(long firstIndex, List<IndexEntry> entries) throws IOException {
+        long next = firstIndex;
+        try {
+            for (IndexEntry entry : entries) {
+                index.add(next, entry);
+                if (entry.type() == FrameType.CONF) {
+                    confIndexes.add(next);
+                }
+                next++;
+            }
+        } catch (DiskFullException e) {
+            index.continueAt(firstIndex);
+            throw e;
+        }
+    }
+
+    /** Returns whether a name on the log's disk is that of a segment. */
+    public static boolean isSegment(String name) {
+        return name.startsWith(SegmentSet.DIRECTORY + "/");
     }
 
     /** Returns the entry with its checksums verified, or null if it is not in {@code [firstIndex, lastIndex]}. */
@@ -248,11 +268,11 @@ public final class CommitLog implements AutoCloseable {
                     + firstIndex() + ", and what is before is in a snapshot");
         }
         ChainPoint kept = Objects.requireNonNull(pointAfter(lastIndexKept));
-        mutate("truncate the suffix", () -> truncateAfter(kept));
+        long oldEnd = endOffset();
+        mutate("truncate the suffix", () -> truncateAfter(kept, oldEnd));
     }
 
-    private void truncateAfter(ChainPoint kept) throws IOException {
-        long oldEnd = endOffset();
+    private void truncateAfter(ChainPoint kept, long oldEnd) throws IOException {
         mark.truncatingTo(kept, oldEnd - kept.endOffset());
         extent = new Extent(extent.first(), kept);
         confIndexes.tailSet(kept.index(), false).clear();
@@ -418,7 +438,13 @@ public final class CommitLog implements AutoCloseable {
                     throw new FramesUnavailableException("the log was closed or truncated while it was being repaired");
                 }
                 checkUsable();
-                mutate("mend", write::run);
+                try {
+                    write.run();
+                } catch (DiskFullException e) {
+                    throw e; // the frame is as damaged as before, and a wait would let truncations pass the guard
+                } catch (IOException e) {
+                    throw failed("mend", e);
+                }
             }
         };
     }
@@ -450,17 +476,35 @@ public final class CommitLog implements AutoCloseable {
         storedListeners.add(listener);
     }
 
+    /** A change, which can be repeated after a {@link DiskFullException} at any of its writes. */
     private interface Change {
         void run() throws IOException;
     }
 
     private void mutate(String operation, Change change) {
-        try {
-            change.run();
-        } catch (IOException e) {
-            failure = e;
-            throw new LogFailedException("Cannot " + operation + " at index " + lastIndex() + "; the log is failed", e);
+        while (true) {
+            try {
+                change.run();
+                return;
+            } catch (DiskFullException e) {
+                if (!space.pause() || failure != null) {
+                    throw failed(operation, e);
+                }
+            } catch (IOException e) {
+                throw failed(operation, e);
+            }
         }
+    }
+
+    private LogFailedException failed(String operation, IOException cause) {
+        failure = cause;
+        return new LogFailedException(
+                "Cannot " + operation + " at index " + lastIndex() + "; the log is failed", cause);
+    }
+
+    /** Makes a change that waits for disk space fail, now or later, so that its thread can end. Never blocks. */
+    public void stopWaitingForSpace() {
+        space.stop();
     }
 
     private void checkUsable() {
@@ -485,6 +529,7 @@ public final class CommitLog implements AutoCloseable {
             return;
         }
         closed = true;
+        space.stop();
         preallocator.close();
         mutate("close", () -> {
             try (mark;
@@ -492,7 +537,7 @@ public final class CommitLog implements AutoCloseable {
                     segments) {
                 if (force && failure == null) {
                     forceEnd();
-                    mark.store();
+                    mark.storeIfSpace();
                 }
             }
         });

@@ -1,12 +1,17 @@
 package io.ringmq.store.commitlog;
 
+import io.ringmq.store.disk.DiskFullException;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The position up to which the log is known to be durable. Memory holds the exact position, and the checkpoint holds a
  * lower bound. The mark on disk never exceeds what is durable, so it is lowered before any bytes below it change.
  */
 final class DurableMark implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DurableMark.class);
+
     private final Checkpoint checkpoint;
     private final DenseIndex index;
     private final long everyBytes;
@@ -48,16 +53,21 @@ final class DurableMark implements AutoCloseable {
         forced = point;
         long lagBytes = point.endOffset() - checkpoint.state().mark().endOffset();
         if (storeNow || lagBytes >= everyBytes) {
-            store();
+            storeIfSpace();
         }
     }
 
-    /** Stores the mark unless it is already stored. */
-    synchronized void store() throws IOException {
-        if (!checkpoint.state().mark().equals(forced)) {
+    /** Stores the mark unless it is already stored. On a full disk the old one stays, which is still a lower bound. */
+    synchronized void storeIfSpace() throws IOException {
+        if (checkpoint.state().mark().equals(forced)) {
+            return;
+        }
+        try {
             // An index that is ahead of the mark is harmless, but one that is behind it would have to be rebuilt.
             index.force();
             checkpoint.write(checkpoint.state().withMark(forced));
+        } catch (DiskFullException e) {
+            LOG.debug("The durable mark is stored later", e);
         }
     }
 

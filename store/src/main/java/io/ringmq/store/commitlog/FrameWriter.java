@@ -46,6 +46,7 @@ final class FrameWriter {
         List<IndexEntry> entries = new ArrayList<>(inputs.size());
         // Each input may need a filler before it.
         headers = ByteBuffer.allocate(2 * inputs.size() * FrameHeader.BYTES);
+        run.clear();
         runStart = start.endOffset();
         runEnd = runStart;
         unforcedBytes = 0;

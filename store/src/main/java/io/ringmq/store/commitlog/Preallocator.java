@@ -1,8 +1,11 @@
 package io.ringmq.store.commitlog;
 
+import io.ringmq.store.disk.DiskFullException;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps zero-filled space beyond the end of the log in {@link FlushMode#SYNC}. The zeros are forced, so an append
@@ -12,10 +15,13 @@ import java.util.function.Consumer;
  * <p>Nothing is preallocated while writes are large, as on a replica that is catching up. One journal commit for that
  * many bytes costs less than writing them twice.
  *
+ * <p>The background task pauses on a nearly full disk, whose last space other files may need more.
+ *
  * <p>In {@link FlushMode#ASYNC} nothing waits for a force, so files simply grow with their appends. Preallocation would
  * cost as much as it saves, in bursts that stall everything else on the machine.
  */
 final class Preallocator {
+    private static final Logger LOG = LoggerFactory.getLogger(Preallocator.class);
     private static final int STEP_BYTES = 4 << 20;
     private static final int BLOCK_BYTES = 4096;
     private static final int INLINE_STEP_BYTES = 1 << 20;
@@ -60,11 +66,15 @@ final class Preallocator {
         Segment segment = segments.create(layout.baseOf(from));
         long step = Math.min(INLINE_STEP_BYTES, aheadBytes);
         long needed = to - segment.baseOffset();
-        if (lastWriteWasLarge) {
-            segment.allocatedTo(Math.max(needed, segment.allocatedBytes()));
-        } else {
-            fill(segment, Math.min(layout.segmentBytes(), roundUp(needed, step)));
+        try {
+            if (!lastWriteWasLarge) {
+                fill(segment, Math.min(layout.segmentBytes(), roundUp(needed, step)));
+            }
+        } catch (DiskFullException e) {
+            LOG.debug("No space for zeros; the write itself may still fit", e);
+            segment.allocatedTo(Math.max(segment.file().size(), segment.allocatedBytes()));
         }
+        segment.allocatedTo(Math.max(needed, segment.allocatedBytes()));
         return segment;
     }
 
@@ -113,15 +123,17 @@ final class Preallocator {
         scheduled = false;
         try {
             while (step()) {}
+        } catch (DiskFullException e) {
+            LOG.debug("No space for zeros; appends allocate what they need", e);
         } catch (IOException e) {
             onFailure.accept(e);
         }
     }
 
-    /** Preallocates one more step. Returns false if there is already enough space. */
+    /** Preallocates one more step. Returns false if there are enough zeros, or the disk is nearly full. */
     private synchronized boolean step() throws IOException {
         long ahead = closed || lastWriteWasLarge ? aheadBytes : preallocatedAhead(end);
-        if (ahead >= aheadBytes) {
+        if (ahead >= aheadBytes || segments.usableBytes() < 2L * aheadBytes) {
             return false;
         }
         SegmentLayout layout = segments.layout();

@@ -50,6 +50,10 @@ final class SegmentSet implements AutoCloseable {
         return layout;
     }
 
+    long usableBytes() throws IOException {
+        return disk.usableBytes();
+    }
+
     static String name(long baseOffset) {
         return DIRECTORY + "/" + NumberedFiles.name(baseOffset);
     }

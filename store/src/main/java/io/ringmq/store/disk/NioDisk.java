@@ -2,12 +2,14 @@ package io.ringmq.store.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of the file system, accessed through {@link FileChannel}.
@@ -17,6 +19,9 @@ import java.util.stream.Stream;
  */
 public final class NioDisk implements Disk {
     private final Path root;
+
+    /** The file system of the root. It is kept because finding it reads the table of all mounts. */
+    private volatile @Nullable FileStore fileStore;
 
     /** Creates a disk. The root directory is created together with the first directory in it. */
     public NioDisk(Path root) {
@@ -73,7 +78,12 @@ public final class NioDisk implements Disk {
 
     @Override
     public long usableBytes() throws IOException {
-        return Files.getFileStore(root).getUsableSpace();
+        FileStore store = fileStore;
+        if (store == null) {
+            store = Files.getFileStore(root);
+            fileStore = store;
+        }
+        return store.getUsableSpace();
     }
 
     private static void createDurably(Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.ringmq.store.state;
 
+import io.ringmq.store.disk.DiskFullException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,8 @@ import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /**
  * An open RocksDB with one column family per {@link Family}, and the native objects that must live as long as it does.
@@ -45,6 +48,8 @@ import org.rocksdb.RocksDBException;
 final class RocksInstance implements AutoCloseable {
 
     private static final int KEPT_INFO_LOGS = 2;
+    /** A compaction that waits for space writes a line every second. */
+    private static final long INFO_LOG_BYTES = 1 << 20;
     /** One job flushes. The others compact, so that a small family does not wait for the compaction of a large one. */
     private static final int BACKGROUND_JOBS = 4;
     /** Files are synced to disk incrementally, rather than all at once when they are complete. */
@@ -54,6 +59,10 @@ final class RocksInstance implements AutoCloseable {
      * for a flush.
      */
     private static final int MEMTABLES = 4;
+    /** A memtable grows by blocks of this size, by which the estimate of its flush may be too high. */
+    private static final long MAX_ARENA_BLOCK_BYTES = 256 << 10;
+    /** The default of 4 MiB would take the space that was freed for a start on a full disk. */
+    private static final long MANIFEST_PREALLOCATION_BYTES = 64 << 10;
     /** Smaller values are stored inline with their keys. */
     private static final long MIN_BLOB_BYTES = 128;
     /**
@@ -76,6 +85,12 @@ final class RocksInstance implements AutoCloseable {
     private static final int L0_SLOWDOWN_TRIGGER = 40;
     private static final int L0_STOP_TRIGGER = 60;
 
+    /** The number of level-0 files at which a compaction is overdue. */
+    private static final int L0_OVERDUE_FILES = 12;
+
+    /** With one file more, RocksDB lets a flush wait, since the result would reach its default for slowing writes down. */
+    private static final int L0_STALLING_FILES = 18;
+
     /** The size of an index's first level, and of each file in it. */
     private static final long INDEX_LEVEL_BYTES = 8 << 20;
 
@@ -97,6 +112,9 @@ final class RocksInstance implements AutoCloseable {
     /** The native objects in order of creation. They are closed in reverse order, after the database. */
     private final List<AutoCloseable> natives;
 
+    private final RocksOptions limits;
+    private final StateSpace space;
+
     private final Set<Family> collectingFamilies = EnumSet.noneOf(Family.class);
     /** The family whose options {@link #rewriteValues} has changed. */
     private @Nullable Family rewriting;
@@ -106,8 +124,12 @@ final class RocksInstance implements AutoCloseable {
             List<Family> opened,
             List<ColumnFamilyHandle> handles,
             Function<Family, ColumnFamilyDescriptor> descriptors,
-            List<AutoCloseable> natives) {
+            List<AutoCloseable> natives,
+            RocksOptions limits,
+            StateSpace space) {
         this.db = db;
+        this.limits = limits;
+        this.space = space;
         this.handles = new CopyOnWriteArrayList<>(handles);
         // The handles are in the order of opening, after the default family.
         Iterator<ColumnFamilyHandle> next = handles.listIterator(1);
@@ -116,20 +138,101 @@ final class RocksInstance implements AutoCloseable {
         this.natives = natives;
     }
 
-    static RocksInstance open(Path directory, RocksOptions options, FlushGuard guard) {
+    static RocksInstance open(Path directory, RocksOptions options, FlushGuard guard, StateSpace space) {
+        RocksInstance rocks = openDatabase(directory, options, guard, space);
+        try {
+            for (ColumnFamilyHandle family : rocks.byFamily.values()) {
+                rocks.sizeMemtables(family);
+            }
+            return rocks;
+        } catch (RocksDBException e) {
+            rocks.close();
+            throw new DamageMarker(directory).translate("cannot open the state in " + directory, e);
+        }
+    }
+
+    /**
+     * Gives a family the size of its memtables, which it was opened without. After a flush has found the disk full,
+     * RocksDB rejects writes until as much is free as the largest size at its opening, and Java has no call to resume it.
+     * With a size of 0 it repeats the flush whatever is free, and {@link FlushGuard} can make room just before.
+     */
+    private void sizeMemtables(ColumnFamilyHandle family) throws RocksDBException {
+        // The limit on all families together triggers a flush, not the limit of a single family.
+        setOptions(
+                family,
+                MutableColumnFamilyOptions.builder()
+                        .setWriteBufferSize(limits.memtableBytes())
+                        .setArenaBlockSize(Math.min(MAX_ARENA_BLOCK_BYTES, limits.memtableBytes() / 8))
+                        .build());
+    }
+
+    private void setOptions(ColumnFamilyHandle family, MutableColumnFamilyOptions options) throws RocksDBException {
+        try {
+            db.setOptions(family, options);
+        } catch (RocksDBException e) {
+            // On a full disk the options are in effect, and only their file, which nothing reads, is outdated.
+            if (!DiskFullException.isCauseOf(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /** See {@link RocksStateStore#flushBytes}. */
+    long flushBytes() throws RocksDBException {
+        long bytes = memtableBytes(db);
+        for (ColumnFamilyHandle family : handles) {
+            if (level0Files(family) >= L0_OVERDUE_FILES) {
+                bytes += db.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes");
+            }
+        }
+        return bytes;
+    }
+
+    /** Returns whether a flush or a checkpoint could have to wait for a compaction. */
+    boolean isFlushStalled() throws RocksDBException {
+        for (ColumnFamilyHandle family : handles) {
+            if (level0Files(family) >= L0_STALLING_FILES) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int level0Files(ColumnFamilyHandle family) throws RocksDBException {
+        return Integer.parseInt(db.getProperty(family, "rocksdb.num-files-at-level0"));
+    }
+
+    /** Returns the size of all memtables that are not flushed yet. */
+    static long memtableBytes(RocksDB db) throws RocksDBException {
+        return db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+    }
+
+    private static RocksInstance openDatabase(
+            Path directory, RocksOptions options, FlushGuard guard, StateSpace space) {
         Cache cache = new LRUCache(options.blockCacheBytes());
         Filter bloom = new BloomFilter(BLOOM_BITS);
-        ColumnFamilyOptions ordinary = familyOptions(options, table(cache));
-        ColumnFamilyOptions timers = timers(withBlobFiles(familyOptions(options, table(cache))));
-        ColumnFamilyOptions index = index(familyOptions(options, table(cache)));
-        ColumnFamilyOptions rowKeys = familyOptions(
-                options, partitionedTable(cache).setFilterPolicy(bloom).setPartitionFilters(true));
-        ColumnFamilyOptions rows = index(withBlobFiles(familyOptions(options, partitionedTable(cache))));
-        ColumnFamilyOptions archive = index(familyOptions(options, partitionedTable(cache)));
-        ColumnFamilyOptions producers = familyOptions(insertingByProducer(), options, table(cache));
+        ColumnFamilyOptions ordinary = familyOptions(table(cache));
+        ColumnFamilyOptions timers = timers(withBlobFiles(familyOptions(table(cache))));
+        ColumnFamilyOptions index = index(familyOptions(table(cache)));
+        ColumnFamilyOptions rowKeys =
+                familyOptions(partitionedTable(cache).setFilterPolicy(bloom).setPartitionFilters(true));
+        ColumnFamilyOptions rows = index(withBlobFiles(familyOptions(partitionedTable(cache))));
+        ColumnFamilyOptions archive = index(familyOptions(partitionedTable(cache)));
+        ColumnFamilyOptions producers = familyOptions(insertingByProducer(), table(cache));
         DBOptions dbOptions = dbOptions(options, guard);
-        List<AutoCloseable> natives =
-                List.of(guard, cache, bloom, ordinary, timers, index, rowKeys, rows, archive, producers, dbOptions);
+        List<AutoCloseable> natives = List.of(
+                guard.compactions(),
+                guard,
+                cache,
+                bloom,
+                ordinary,
+                timers,
+                index,
+                rowKeys,
+                rows,
+                archive,
+                producers,
+                dbOptions);
         Function<Family, ColumnFamilyDescriptor> descriptors = family -> new ColumnFamilyDescriptor(
                 nameOf(family),
                 switch (family) {
@@ -151,7 +254,7 @@ final class RocksInstance implements AutoCloseable {
             RocksDB db = RocksDB.open(dbOptions, directory.toString(), families, handles);
             // By default RocksDB has one flush thread per process, and each flush waits until its own log is forced.
             Env.getDefault().incBackgroundThreadsIfNeeded(OPEN_STORES.incrementAndGet(), Priority.HIGH);
-            return new RocksInstance(db, opened, handles, descriptors, natives);
+            return new RocksInstance(db, opened, handles, descriptors, natives, options, space);
         } catch (RocksDBException e) {
             closeAll(natives);
             throw new DamageMarker(directory).translate("cannot open the state in " + directory, e);
@@ -193,8 +296,8 @@ final class RocksInstance implements AutoCloseable {
                 .setPinTopLevelIndexAndFilter(true);
     }
 
-    private static ColumnFamilyOptions familyOptions(RocksOptions options, BlockBasedTableConfig table) {
-        return familyOptions(new ColumnFamilyOptions(), options, table);
+    private static ColumnFamilyOptions familyOptions(BlockBasedTableConfig table) {
+        return familyOptions(new ColumnFamilyOptions(), table);
     }
 
     /**
@@ -207,11 +310,9 @@ final class RocksInstance implements AutoCloseable {
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints));
     }
 
-    private static ColumnFamilyOptions familyOptions(
-            ColumnFamilyOptions family, RocksOptions options, BlockBasedTableConfig table) {
-        // The limit on all families together triggers a flush, not the limit of a single family.
+    private static ColumnFamilyOptions familyOptions(ColumnFamilyOptions family, BlockBasedTableConfig table) {
         return family.setTableFormatConfig(table)
-                .setWriteBufferSize(options.memtableBytes())
+                .setWriteBufferSize(0) // see sizeMemtables
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }
@@ -257,8 +358,11 @@ final class RocksInstance implements AutoCloseable {
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setBytesPerSync(BYTES_PER_SYNC)
+                .setManifestPreallocationSize(MANIFEST_PREALLOCATION_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(KEPT_INFO_LOGS)
+                .setSstFileManager(guard.compactions().files())
                 .setListeners(List.of(guard));
     }
 
@@ -288,7 +392,7 @@ final class RocksInstance implements AutoCloseable {
     }
 
     private void setBlobGc(Family family, boolean enabled, double shareOfFiles) throws RocksDBException {
-        db.setOptions(
+        setOptions(
                 handle(family),
                 MutableColumnFamilyOptions.builder()
                         .setEnableBlobGarbageCollection(enabled)
@@ -344,8 +448,10 @@ final class RocksInstance implements AutoCloseable {
 
     private synchronized ColumnFamilyHandle createFamily(Family family) throws RocksDBException {
         if (!has(family)) {
+            space.makeRoom(0);
             ColumnFamilyHandle handle = db.createColumnFamily(descriptors.apply(family));
             handles.add(handle);
+            sizeMemtables(handle);
             byFamily.put(family, handle);
         }
         return handle(family);
@@ -355,7 +461,11 @@ final class RocksInstance implements AutoCloseable {
      * Flushes all families together. No family can be created in the meantime, because it would be left out and the
      * applied index on disk could get ahead of it.
      */
-    synchronized void flush(FlushOptions options) throws RocksDBException {
+    synchronized void flush(FlushOptions options, WriteOptions writes) throws RocksDBException {
+        // This fails while RocksDB recovers from a full disk. Each request for a flush would delay that by a second.
+        try (WriteBatch nothing = new WriteBatch()) {
+            db.write(writes, nothing);
+        }
         db.flush(options, List.copyOf(handles));
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
@@ -12,7 +13,9 @@ import org.rocksdb.RocksDB;
  * Loads RocksDB's native library. RocksDB's own loader leaves a copy of about 17 MB in the temporary directory whenever
  * a process is killed. This class deletes the copy as soon as it is loaded, and the process keeps it mapped.
  */
-final class RocksLibrary {
+public final class RocksLibrary {
+    private static final AtomicBoolean LOADED = new AtomicBoolean();
+
     private RocksLibrary() {}
 
     /**
@@ -21,7 +24,10 @@ final class RocksLibrary {
      *
      * @throws StateStoreException if the library cannot be written to the process's temporary directory
      */
-    static synchronized void load() {
+    public static synchronized void load() {
+        if (LOADED.get()) {
+            return;
+        }
         try {
             Path copy = Files.createTempDirectory("rocksdb-");
             try {
@@ -34,6 +40,7 @@ final class RocksLibrary {
                     "RocksDB's native library cannot be unpacked in the temporary directory (java.io.tmpdir)", e);
         }
         RocksDB.loadLibrary();
+        LOADED.set(true);
     }
 
     private static void delete(Path directory) throws IOException {

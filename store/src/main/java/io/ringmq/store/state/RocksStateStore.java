@@ -1,6 +1,7 @@
 package io.ringmq.store.state;
 
 import io.ringmq.store.BytesRead;
+import io.ringmq.store.disk.DiskFullException;
 import io.ringmq.store.disk.NioDisk;
 import io.ringmq.store.state.StateStore.Direction;
 import io.ringmq.store.state.StateStore.Visitor;
@@ -42,6 +43,7 @@ public final class RocksStateStore implements StateStore {
 
     private final RocksInstance rocks;
     private final FlushGuard guard;
+    private final StateSpace space;
     private final DamageMarker damage;
     private final StateCompactor compactions;
     private final Path directory;
@@ -57,9 +59,11 @@ public final class RocksStateStore implements StateStore {
     private boolean closed;
     private volatile long appliedIndex;
 
-    private RocksStateStore(RocksInstance rocks, FlushGuard guard, DamageMarker damage, Path directory) {
+    private RocksStateStore(
+            RocksInstance rocks, FlushGuard guard, StateSpace space, DamageMarker damage, Path directory) {
         this.rocks = rocks;
         this.guard = guard;
+        this.space = space;
         this.damage = damage;
         this.compactions = new StateCompactor(rocks, directory);
         this.directory = directory;
@@ -73,6 +77,11 @@ public final class RocksStateStore implements StateStore {
      * @throws StateDamagedException if the store is damaged, or an earlier process found it damaged
      */
     public static RocksStateStore open(Path directory, RocksOptions options, Runnable beforeFlush) {
+        return open(directory, options, beforeFlush, StateSpace.NONE);
+    }
+
+    /** Opens a store whose {@link #write} waits while the disk is too full for RocksDB. */
+    public static RocksStateStore open(Path directory, RocksOptions options, Runnable beforeFlush, StateSpace space) {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
@@ -81,9 +90,9 @@ public final class RocksStateStore implements StateStore {
         RocksLibrary.load();
         DamageMarker damage = new DamageMarker(directory);
         damage.requireAbsent();
-        FlushGuard guard = new FlushGuard(beforeFlush);
-        RocksStateStore store =
-                new RocksStateStore(RocksInstance.open(directory, options, guard), guard, damage, directory);
+        FlushGuard guard = new FlushGuard(beforeFlush, space, new CompactionLimit(directory));
+        RocksStateStore store = new RocksStateStore(
+                RocksInstance.open(directory, options, guard, space), guard, space, damage, directory);
         try {
             byte[] applied = store.get(Family.META, APPLIED_INDEX_KEY);
             store.appliedIndex = applied == null ? 0 : BigEndian.getLong(applied, 0);
@@ -219,8 +228,27 @@ public final class RocksStateStore implements StateStore {
             throw new IllegalStateException("the batch was made by another kind of store");
         }
         changes.put(Family.META, APPLIED_INDEX_KEY, BigEndian.bytes(index));
-        write(changes);
+        writeWhenSpace(changes);
         appliedIndex = index;
+    }
+
+    private void writeWhenSpace(RocksBatch changes) {
+        while (true) {
+            try {
+                write(changes);
+                return;
+            } catch (StateStoreException e) {
+                guard.requireIntact();
+                if (!DiskFullException.isCauseOf(e) || !space.awaitRetry()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the most disk space that a flush needs, including the compactions that cannot be put off beyond it. */
+    public long flushBytes() {
+        return Objects.requireNonNull(call("measure", rocks::flushBytes));
     }
 
     private void write(RocksBatch changes) {
@@ -241,7 +269,12 @@ public final class RocksStateStore implements StateStore {
     public void flush() {
         guard.forceLog();
         call("flush", () -> {
-            rocks.flush(flushOptions);
+            guard.compactions().update();
+            if (guard.compactions().isLimited() && rocks.isFlushStalled()) {
+                throw new StateStoreException(
+                        "cannot flush the state store before a compaction: " + DiskFullException.NO_SPACE);
+            }
+            rocks.flush(flushOptions, writeOptions);
             rocks.updateBlobGc();
             var unused = compactions.start(Map.of());
             return null;
@@ -258,7 +291,10 @@ public final class RocksStateStore implements StateStore {
      * @return a future that completes when the running compaction has ended
      */
     public CompletableFuture<Void> reclaim(Map<Family, Long> liveBytes) {
-        return Objects.requireNonNull(call("compact", () -> compactions.start(liveBytes)));
+        return Objects.requireNonNull(call("compact", () -> {
+            guard.compactions().update();
+            return compactions.start(liveBytes);
+        }));
     }
 
     @Override

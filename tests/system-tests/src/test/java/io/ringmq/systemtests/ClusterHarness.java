@@ -88,8 +88,11 @@ final class ClusterHarness implements AutoCloseable {
     }
 
     private static ClusterSpec usualSpec(String name, Await await) {
-        // Otherwise every stop under load would wait for the clients' route poll.
-        return ClusterSpec.defaults(directory(name, await)).withBrokerKey("stopDrainSec", "0");
+        // Otherwise every stop under load would wait for the clients' route poll, and every node would write a
+        // reserve of 128 MiB.
+        return ClusterSpec.defaults(directory(name, await))
+                .withBrokerKey("stopDrainSec", "0")
+                .withBrokerKey("minFreeDiskBytes", "16MiB");
     }
 
     /** Returns a shape in which a busy machine causes no election. */

@@ -165,7 +165,8 @@ final class Keys {
             1L << 20,
             1L << 50,
             "With less free space in dataDir, the node rejects messages and reports why. Reads, offset commits and"
-                    + " deletions continue.");
+                    + " deletions continue. The node holds half of this space, at most 128 MiB, in the file disk.reserve, in case another"
+                    + " program fills the disk.");
 
     static final SettingKey<Integer> DISK_MAX_USED_RATIO = SettingKey.percent(
             "diskMaxUsedSpaceRatio",

@@ -1,0 +1,93 @@
+package io.ringmq.broker.main;
+
+import com.github.luben.zstd.util.Native;
+import io.ringmq.broker.time.Timer;
+import io.ringmq.store.disk.DiskFullException;
+import io.ringmq.store.disk.DiskReserve;
+import io.ringmq.store.disk.NioDisk;
+import io.ringmq.store.disk.SpaceWait;
+import io.ringmq.store.state.RocksLibrary;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the {@link DiskReserve} of a node, and keeps it filled. */
+final class NodeReserve {
+    private static final long MAX_BYTES = 128 << 20;
+    private static final long REFILL_INTERVAL_MS = 100;
+
+    /** The size of the unpacked native libraries. */
+    private static final long LIBRARY_BYTES = 20 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeReserve.class);
+
+    private NodeReserve() {}
+
+    /** Opens the reserve in a locked directory, and frees what the small files of a start need. */
+    static DiskReserve open(Path dataDir, long minFreeDiskBytes) throws IOException {
+        DiskReserve reserve =
+                DiskReserve.open(new NioDisk(dataDir), Math.min(minFreeDiskBytes / 2, MAX_BYTES), NodeReserve::nowMs);
+        boolean unused = reserve.makeRoom(RingSpace.SLACK_BYTES);
+        return reserve;
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Returns the space of a ring, whose waits end when {@code wait} is stopped. */
+    static RingSpace spaceOf(DiskReserve reserve, SpaceWait wait) {
+        return new RingSpace(reserve, wait::pause, NodeReserve::nowMs);
+    }
+
+    /** Loads the native libraries now if they are unpacked on the disk of the data, which may be full or become so. */
+    static void loadLibraries(Path dataDir, DiskReserve reserve) throws IOException {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        if (Files.isDirectory(temporary) && Files.getFileStore(temporary).equals(Files.getFileStore(dataDir))) {
+            boolean unused = spaceOf(reserve, new SpaceWait()).whenRoom(LIBRARY_BYTES, () -> {
+                RocksLibrary.load();
+                return loadZstandard();
+            });
+        }
+    }
+
+    private static boolean loadZstandard() throws IOException {
+        try {
+            Native.load();
+            return true;
+        } catch (LinkageError e) {
+            if (DiskFullException.isCauseOf(e)) {
+                throw new IOException(e.getMessage(), e);
+            }
+            LOG.debug("Zstandard cannot be loaded; whatever needs it reports that", e);
+            return false;
+        }
+    }
+
+    /** Refills the reserve from now on, on a thread of its own. Call this when the rings are open. */
+    static void keepFilled(DiskReserve reserve, Timer timer, Closer resources) {
+        reserve.started();
+        DutyPool thread = resources.add(new DutyPool("disk-reserve", 1));
+        Timer.Timeout refills = timer.every("refilling " + DiskReserve.FILE, REFILL_INTERVAL_MS, thread, () -> {
+            try {
+                reserve.refill();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        resources.<AutoCloseable>add(refills::cancel);
+    }
+
+    /** Returns the reason to refuse messages while a write waits for space, or null. */
+    static @Nullable String shortage(DiskReserve reserve) {
+        return reserve.hasWaitingWrites()
+                ? "the broker's disk is full and its reserve is used up, so all writes wait, also those of consumers;"
+                        + " free some space or add a disk"
+                : null;
+    }
+}
