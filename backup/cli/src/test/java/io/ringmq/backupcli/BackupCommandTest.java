@@ -67,7 +67,13 @@ class BackupCommandTest {
         node = new TestNode(dir, "old");
         node.start();
         admin = node.admin();
-        admin.topics().create("orders", TopicOptions.none().withQueues(2).withAttribute("deduplication", "true"));
+        admin.topics()
+                .create(
+                        "orders",
+                        TopicOptions.none()
+                                .withQueues(2)
+                                .withAttribute("deduplication", "true")
+                                .withSizeLimit(1 << 30));
         admin.tables().create("stock", "ring-0");
         admin.groups().create("billing");
         send(0);
@@ -205,7 +211,9 @@ class BackupCommandTest {
                 .describe("back")
                 .settings()
                 .values()
-                .forEach(settings -> assertEquals("2 queues, read and write, deduplication=true", settings.toString()));
+                .forEach(settings -> assertEquals(
+                        "2 queues, read and write, deduplication=true, ringmq.sizeLimit=1073741824",
+                        settings.toString()));
         assertFalse(Files.exists(dir.resolve("ringmq-restore-back")));
         node.backup("restore --topic orders --as back").fails(1, "exists");
         node.backup("restore --topic never --as other").fails(1, "no deletion of topic 'never'");

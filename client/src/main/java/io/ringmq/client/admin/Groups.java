@@ -55,7 +55,7 @@ public final class Groups {
      * no ring has the group.
      */
     public GroupDescription describe(String group) {
-        NameChecks.group(group);
+        NameChecks.groupOrId(group);
         Collection<GroupDescription> parts = RingResults.allFound(
                         cluster.each(ring -> describe(ring, group)), "group", group)
                 .values();

@@ -128,6 +128,7 @@ class StorageCommandsIT {
 
         send("disk-purged", 1);
         ringmq.ok(cures.get(0) + " --yes");
+        ringmq.fails(1, "group delete expired:0123456789abcdef --yes", "there is no group");
         assertEquals("unread", describe("disk-purged").at("/holders/0/state").asText());
         ringmq.ok(cures("disk-purged").get(0).replace("TIME", "1s") + " --yes");
         await.until(

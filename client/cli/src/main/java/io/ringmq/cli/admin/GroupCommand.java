@@ -22,7 +22,6 @@ import io.ringmq.client.admin.Reset;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicType;
 import io.ringmq.remoting.body.BacklogBody.State;
-import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.GroupExplainer;
@@ -378,9 +377,6 @@ public final class GroupCommand {
     }
 
     private static String describeLoss(Groups groups, String name) {
-        if (GroupNames.isExpiredId(name)) {
-            return "with its offsets";
-        }
         try {
             return describeLoss(groups.describe(name).summary());
         } catch (AdminException e) {

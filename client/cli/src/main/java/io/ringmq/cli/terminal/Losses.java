@@ -4,6 +4,7 @@ import io.ringmq.client.admin.Backlog;
 import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.remoting.body.BacklogBody.State;
 import io.ringmq.remoting.cluster.BacklogRisk;
+import io.ringmq.remoting.message.TopicNames;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -67,7 +68,9 @@ public record Losses(BacklogReport lost, BacklogReport atRisk, Map<String, Long>
     public static void print(Output output, String label, BacklogReport report) {
         for (Backlog backlog : report.backlogs()) {
             String reader = backlog.state().equals(State.UNREAD.label())
-                    ? ", which no group reads"
+                    ? (backlog.topic().equals(TopicNames.CHECKED_TOO_OFTEN)
+                            ? ", from transactions that were given up"
+                            : ", which no group reads")
                     : " for group " + backlog.group();
             output.note(label + ": " + TerminalText.count(backlog.messages(), "message") + " of topic "
                     + backlog.topic() + reader + " (" + backlog.state() + ").");
