@@ -127,7 +127,7 @@ final class PackJob {
             writer = context.view.packs().begin((int) QueueSpan.messages(List.copyOf(spans)));
         }
         if (fetch != null) {
-            addFetched(fetch.join().orElse(null));
+            addFetched(fetch.getNow(Optional.empty()).orElse(null));
         }
         for (long copied = 0; copied < STEP_BYTES && !spans.isEmpty() && fetch == null; ) {
             copied += copyNext();
