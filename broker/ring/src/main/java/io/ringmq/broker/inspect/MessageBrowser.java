@@ -21,9 +21,9 @@ import io.ringmq.server.inspect.Queries.QueueQuery;
 import io.ringmq.server.inspect.QueryResults.LoggedMessage;
 import io.ringmq.server.inspect.QueryResults.MessageBatch;
 import io.ringmq.server.inspect.QueryResults.ScanEnd;
+import io.ringmq.store.commitlog.ChainPoint;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.Frame;
-import io.ringmq.store.commitlog.FramePosition;
 import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.queue.QueueEntry;
@@ -210,7 +210,8 @@ final class MessageBrowser {
     }
 
     private long appliedEnd() {
-        FramePosition applied = log.position(view.appliedIndex());
+        // After a copy, a snapshot covers the last applied entry.
+        ChainPoint applied = log.pointAfter(Math.max(view.appliedIndex(), log.firstIndex() - 1));
         return (applied == null ? log.startOffset() : applied.endOffset()) - 1;
     }
 

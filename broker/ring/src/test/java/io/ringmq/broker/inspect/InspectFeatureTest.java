@@ -156,6 +156,13 @@ class InspectFeatureTest {
     }
 
     @Test
+    void aReplicaWhoseSnapshotCoversItsWholeLogShowsItsMessages() {
+        send(0, "copied");
+        ring.group().log().truncatePrefix(ring.group().log().lastIndex() + 1);
+        assertEquals(List.of("copied"), texts(browse("t", -1, false, 1)));
+    }
+
+    @Test
     void pagingWithinOneMillisecondNeitherRepeatsNorSkips() {
         Random random = new Random(1);
         List<String> sent = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
