@@ -96,9 +96,13 @@ final class DiskWatch {
         return reading;
     }
 
-    /** Returns the space that a pack may take. Half of the space that must stay free is left for offsets and the state. */
+    /**
+     * Returns the space that a pack may take. Half of the space that must stay free is left for offsets and the state. A small pack
+     * is written all the same, because nothing else frees the log after its messages.
+     */
     long roomForPacks() {
-        return reading.roomBytes + gate.minFreeBytes() / 2;
+        long usableBytes = reading.roomBytes + gate.minFreeBytes();
+        return Math.max(usableBytes - gate.minFreeBytes() / 2, usableBytes / 4);
     }
 
     Reading check(long logEnd, long ringBytes) {

@@ -50,6 +50,20 @@ class FullDiskTest {
     }
 
     @Test
+    void aSmallBacklogIsMovedEvenIfLittleOfTheReserveIsLeft() {
+        site.ring.minFreeBytes = 4 * FillingRing.MIB;
+        site.group("billing").commit("orders", 0, 0);
+        site.send("orders", 3);
+        site.churn(20);
+        site.foreignBytes = FillingRing.DISK_BYTES - site.usedBytes() - FillingRing.MIB;
+        site.settle();
+        assertTrue(
+                site.log().startOffset() >= 10 * FillingRing.MIB,
+                site.retention().problem());
+        assertEquals(3, site.pullAll("orders").size());
+    }
+
+    @Test
     void onlyTheTopicThatFillsTheDiskIsRefusedUntilItIsConsumed() {
         site.group("billing").commit("orders", 0, 0);
         String refusal = site.fill("orders");

@@ -117,6 +117,8 @@ public final class TestRing implements AutoCloseable {
     /** The usage of the disk, which is unknown by default. */
     public Supplier<@Nullable DiskUsage> disk = () -> null;
 
+    public volatile long minFreeBytes;
+
     /** The value of the ring's {@link RestoredFlag}. */
     boolean restored;
 
@@ -506,6 +508,11 @@ public final class TestRing implements AutoCloseable {
         @Override
         public @Nullable DiskUsage disk() {
             return disk.get();
+        }
+
+        @Override
+        public long minFreeBytes() {
+            return minFreeBytes;
         }
     }
 
