@@ -5,6 +5,7 @@ import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.lock.QueueLocks;
 import io.ringmq.broker.quota.Quota;
 import io.ringmq.broker.state.ApplyResult.Skipped;
+import io.ringmq.remoting.body.LossBody;
 import io.ringmq.remoting.cluster.QuotaRules;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
@@ -18,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A log of random commands, with the state of the model after any prefix of it. */
@@ -31,6 +34,8 @@ final class RandomLog {
     private static final int MAX_RECORDS = 8;
     private static final int FRAME_HEADER_BYTES = 56;
     private static final List<String> TAGS = List.of("", "red", "blue");
+
+    private static final List<LossBody.Reason> REASONS = List.of(LossBody.Reason.PURGE, LossBody.Reason.DISK_FULL);
 
     /** The effect of a record on the model, given the log position of its payload. */
     private interface Effect {
@@ -137,9 +142,15 @@ final class RandomLog {
     }
 
     private Command command() {
-        int kind = random.nextInt(160);
-        if (kind >= 158) {
-            return plain(new FeatureLevel.Raise(FeatureLevel.LEVEL_4).toRecord(), (model, at) -> model.raiseLevel());
+        int kind = random.nextInt(200);
+        RingModel before = kind >= 160 ? fold(Long.MAX_VALUE) : null;
+        if (before != null && before.featureLevel() >= FeatureLevel.LEVEL_6) {
+            return aboutDeletion(kind, before);
+        } else if (kind >= 162) {
+            return command();
+        } else if (kind >= 158) {
+            int level = kind < 160 ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_6;
+            return plain(new FeatureLevel.Raise(level).toRecord(), (model, at) -> model.raiseLevel(level));
         } else if (kind >= 130) {
             return aboutRetention(kind);
         } else if (kind >= 120) {
@@ -280,6 +291,41 @@ final class RandomLog {
         var add = new ArchiveCommand.AddPack(
                 claimed, name, new Pack(topic.id, topic.end, 100, random.nextLong()), blocks(before, name, topic));
         return plain(add.toRecord(), (model, at) -> model.retention.add(add, entryTerm));
+    }
+
+    /** Returns a record of feature level 6. Most fit the state before their entry, and some are older. */
+    private Command aboutDeletion(int kind, RingModel before) {
+        if (kind < 165) {
+            var release = new RetentionCommand.Release(
+                    random.nextLong(endOffset), random.nextLong(endOffset), random.nextLong(endOffset));
+            return plain(release.toRecord(), (model, at) -> model.trims.release(release));
+        } else if (kind < 170) {
+            var note = new RetentionCommand.NoteReaders(some(this::reader), some(this::reader));
+            return plain(note.toRecord(), (model, at) -> model.trims.note(note));
+        } else if (kind < 176) {
+            var dismiss = new RetentionCommand.Dismiss(
+                    random.nextBoolean() ? "" : any(GROUPS),
+                    random.nextBoolean() ? "" : any(TOPICS),
+                    before.trims.lostMessages - random.nextInt(4));
+            return plain(dismiss.toRecord(), (model, at) -> model.trims.dismiss(dismiss));
+        }
+        String topic = any(TOPICS);
+        var trim = new RetentionCommand.Trim(
+                topic,
+                before.retention.id(topic) - random.nextInt(10) / 9,
+                random.nextInt(4) == 0 ? random.nextLong(before.trims.revision + 1) : before.trims.revision,
+                some(() -> new ArchiveCommand.QueueStart(random.nextInt(QUEUES), random.nextInt(5))),
+                some(() -> new RetentionCommand.Lost(any(GROUPS), any(REASONS), 1 + random.nextInt(3))));
+        return plain(trim.toRecord(), (model, at) -> model.trims.trim(trim, model));
+    }
+
+    private RetentionCommand.Reader reader() {
+        return new RetentionCommand.Reader(
+                random.nextInt(2), any(GROUPS), random.nextBoolean(), random.nextLong(endOffset));
+    }
+
+    private <T> List<T> some(Supplier<T> item) {
+        return Stream.generate(item).limit(random.nextInt(4)).toList();
     }
 
     /** Returns a block for each queue that has unarchived messages. It may leave a gap. */

@@ -62,6 +62,19 @@ final class RetentionModel {
         }
     }
 
+    /** Returns the id of the last topic that had a name, or -1. */
+    int id(String name) {
+        return ids.getOrDefault(name, -1);
+    }
+
+    void trimmed(String name, int queueId, long offset) {
+        Retained topic = topics.get(name);
+        if (topic != null) {
+            topic.starts[queueId] = Math.max(offset, topic.starts[queueId]);
+            topic.blocks.removeIf(block -> block.endOffset() <= topic.starts[block.queueId()]);
+        }
+    }
+
     long start(String name, int queueId) {
         Retained topic = topics.get(name);
         return topic == null ? 0 : topic.starts[queueId];

@@ -46,6 +46,7 @@ final class RingModel implements RingView, LockView {
 
     final LockModel locks = new LockModel();
     final RetentionModel retention = new RetentionModel();
+    final TrimModel trims = new TrimModel();
     private int level = FeatureLevel.LEVEL_1;
     /** The former consumers of each deleted topic. */
     private final Map<String, List<String>> former = new HashMap<>();
@@ -117,6 +118,7 @@ final class RingModel implements RingView, LockView {
             if (hasQueue(new TopicQueue(commit.topic(), commit.queueId()))) {
                 put(commit);
                 resets.add(new OffsetCommit(commit.group(), commit.topic(), commit.queueId(), 0));
+                changed(commit.topic());
                 stored++;
             }
         }
@@ -125,13 +127,23 @@ final class RingModel implements RingView, LockView {
 
     private void put(OffsetCommit commit) {
         TopicQueue queue = new TopicQueue(commit.topic(), commit.queueId());
-        offsets.computeIfAbsent(commit.group(), name -> new HashMap<>()).put(queue, commit.offset());
+        Long before =
+                offsets.computeIfAbsent(commit.group(), name -> new HashMap<>()).put(queue, commit.offset());
+        if (before == null || commit.offset() < before) {
+            changed(commit.topic());
+        }
         resets.remove(new OffsetCommit(commit.group(), commit.topic(), commit.queueId(), 0));
     }
 
-    ApplyResult raiseLevel() {
-        boolean changed = level < FeatureLevel.LEVEL_4;
-        level = FeatureLevel.LEVEL_4;
+    private void changed(String topic) {
+        if (level >= FeatureLevel.LEVEL_6) {
+            trims.changed(topic);
+        }
+    }
+
+    ApplyResult raiseLevel(int requested) {
+        boolean changed = level < requested;
+        level = Math.max(level, requested);
         return new Applied(changed);
     }
 
@@ -143,6 +155,9 @@ final class RingModel implements RingView, LockView {
         topics.put(config.name(), config);
         former.remove(config.name());
         retention.put(config, old, level, physicalOffset);
+        if (old != null) {
+            changed(config.name());
+        }
         topicVersion++;
         return new Applied(true);
     }
@@ -154,6 +169,7 @@ final class RingModel implements RingView, LockView {
         topicVersion++;
         quotas.remove(List.of(Kind.TOPIC, topic));
         retention.delete(topic);
+        trims.delete(topic);
         if (level >= FeatureLevel.LEVEL_4) {
             withEpochs.add(topic);
         }
@@ -280,7 +296,7 @@ final class RingModel implements RingView, LockView {
     @Override
     public long minOffset(String topic, int queueId) {
         return Math.max(
-                retention.start(topic, queueId),
+                Math.max(retention.start(topic, queueId), trims.start(topic, queueId)),
                 entries(topic, queueId).stream()
                         .filter(entry -> entry.physicalOffset() < logStart)
                         .count());

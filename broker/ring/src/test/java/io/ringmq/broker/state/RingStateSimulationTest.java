@@ -142,6 +142,8 @@ class RingStateSimulationTest {
                     model.retention.describe(),
                     RetentionModel.describe(state.shared().archive()));
             assertEquals(
+                    model.trims.describe(), TrimModel.describe(state.shared().retention()));
+            assertEquals(
                     describe(model, model) + describeQuotas(model::quota),
                     describe(state.shared(), state.locks()) + describeQuotas(state.quotas()::find),
                     "state as of entry " + state.shared().appliedIndex());
