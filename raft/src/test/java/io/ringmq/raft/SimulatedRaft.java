@@ -6,7 +6,6 @@ import io.ringmq.store.commitlog.FrameInput;
 import io.ringmq.store.commitlog.FrameType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +79,7 @@ public final class SimulatedRaft {
     private @Nullable SimulatedRaftGroup leader;
     private long term;
     private long createdDirectories;
-    private long compactedIndex;
+    private ObjLongConsumer<ByteBuffer> proposals = (body, index) -> {};
     private int ticksToElection;
     private int ticksWithoutLeader;
 
@@ -200,27 +200,15 @@ public final class SimulatedRaft {
         uncommitted.clear();
         configurations.tailMap(index, false).clear();
         configurations.put(index, new Members(List.copyOf(voters), List.of()));
-        compactedIndex = Math.min(compactedIndex, index);
+        leader = null;
         term = entry(index).term();
         voters.forEach(voter -> stored.put(voter, index));
         voters.forEach(emptied::remove);
     }
 
-    /** Drops the entries that a majority has applied, so that a member that lacks one needs a copy. */
-    public void compact() {
-        List<RaftPeer> voters = members().voters();
-        long index = running.values().stream()
-                .filter(member -> voters.contains(member.self()))
-                .map(member -> member.log().lastIndex())
-                .sorted(Comparator.reverseOrder())
-                .skip(voters.size() / 2)
-                .findFirst()
-                .orElse(0L);
-        // A copy has the index of its last entry with records.
-        while (index > compactedIndex && entry(index).type() != FrameType.DATA) {
-            index--;
-        }
-        compactedIndex = Math.max(compactedIndex, index);
+    /** Sets the listener for the body and the index of each entry that a leader appends. The last one at an index is committed. */
+    public void onProposal(ObjLongConsumer<ByteBuffer> listener) {
+        proposals = listener;
     }
 
     /** Sends heartbeats, lets timeouts pass and holds an election if one is due. */
@@ -289,7 +277,11 @@ public final class SimulatedRaft {
 
     /** Replicates an entry, and returns its index. The entry of a deposed leader is lost, and has index 0. */
     long append(SimulatedRaftGroup from, int recordCount, ByteBuffer body) {
-        return from.term() == term ? add(FrameType.DATA, recordCount, body) : 0;
+        if (from.term() != term) {
+            return 0;
+        }
+        proposals.accept(body.duplicate(), lastIndex() + 1);
+        return add(FrameType.DATA, recordCount, body);
     }
 
     /** Replicates a change of the members, like {@link #append}. It takes effect when it is committed. */
@@ -306,7 +298,8 @@ public final class SimulatedRaft {
         return configurations.lastKey() > committed.size();
     }
 
-    private long lastIndex() {
+    /** Returns the index of the last entry, which need not be committed. */
+    public long lastIndex() {
         return (long) committed.size() + uncommitted.size();
     }
 
@@ -379,9 +372,9 @@ public final class SimulatedRaft {
         return reached;
     }
 
-    /** Returns whether a member lacks entries that only a copy can replace. */
+    /** Returns whether a member lacks entries that the leader has truncated, so that only a copy can replace them. */
     boolean lacksCompacted(SimulatedRaftGroup member) {
-        return storedIndex(member.self()) < compactedIndex;
+        return leader != null && storedIndex(member.self()) < leader.log().firstIndex() - 1;
     }
 
     /** Returns a running node that another can reach, whether it is a member or not, or null. */

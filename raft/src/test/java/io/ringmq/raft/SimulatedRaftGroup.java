@@ -83,8 +83,18 @@ public final class SimulatedRaftGroup implements RaftGroup {
                 () -> TimeUnit.MILLISECONDS.toNanos(ticks * SimulatedRaft.TICK_MS),
                 SimulatedRaft.TIMEOUT_TICKS * SimulatedRaft.TICK_MS);
         this.snapshots = new NoSnapshots(raft.name);
-        this.term = log.term(log.lastIndex());
+        this.term = lastTerm();
         this.appliedIndex = applier.appliedIndex();
+    }
+
+    /** Returns the term of the last entry, which a snapshot may cover. */
+    long lastTerm() {
+        return Objects.requireNonNull(log.pointAfter(log.lastIndex())).term();
+    }
+
+    /** Returns whether this member lacks entries that the leader has truncated. */
+    public boolean needsCopy() {
+        return raft.lacksCompacted(this);
     }
 
     @Override
@@ -148,6 +158,9 @@ public final class SimulatedRaftGroup implements RaftGroup {
             needsCopy.run();
             return;
         }
+        while (log.lastIndex() < committedIndex) {
+            log.append(List.of(raft.entry(log.lastIndex() + 1)));
+        }
         long limit = self.equals(sender) ? committedIndex : appliedAtTick + raft.entriesPerTick(self);
         applyUpTo(Math.min(committedIndex, limit));
         endConfirmedBarriers();
@@ -195,9 +208,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
 
     private List<@Nullable Object> apply(FrameInput entry) {
         ByteBuffer body = entry.body().duplicate();
-        if (entry.index() > log.lastIndex()) {
-            log.append(List.of(entry));
-        }
+
         List<@Nullable Object> results = new ArrayList<>(Collections.nCopies(entry.recordCount(), null));
         if (entry.type() == FrameType.DATA) {
             long offset = Objects.requireNonNull(log.position(entry.index())).bodyOffset();
@@ -378,7 +389,7 @@ public final class SimulatedRaftGroup implements RaftGroup {
         return snapshots;
     }
 
-    /** Gives this member snapshots, for backups. They do not affect replication. */
+    /** Gives this member snapshots. While it leads, a member that lacks what they truncate needs a copy. */
     public void setSnapshots(Snapshots newSnapshots) {
         snapshots = newSnapshots;
     }

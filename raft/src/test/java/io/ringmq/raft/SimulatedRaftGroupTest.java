@@ -170,7 +170,7 @@ class SimulatedRaftGroupTest extends RaftGroupContract {
         RaftPeer lagging = THREE.get((THREE.indexOf(first) + 1) % 3);
         cutOff.add(lagging);
         proposeTo(leader(raft), "a");
-        raft.compact();
+        leader(raft).log().truncatePrefix(raft.committedIndex() + 1);
         cutOff.clear();
         raft.tick();
         assertEquals(Set.of(lagging), needCopy);

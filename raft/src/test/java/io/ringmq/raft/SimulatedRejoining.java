@@ -62,7 +62,7 @@ final class SimulatedRejoining implements Rejoining.Environment {
         Members members = index == 0 ? Members.NONE : group.members();
         return new ReplicaOrigin(
                 directory.id,
-                group.log().term(index),
+                group.lastTerm(),
                 index,
                 members.voters().stream().map(RaftPeer::toString).toList(),
                 members.learners().stream().map(RaftPeer::toString).toList(),

@@ -143,9 +143,9 @@ class DeliveryModelsTest {
             timed.recallBegan();
             timed.recallFailed(late);
         }
-        assertFinds(timers.missing(queues, retention, 20), "late=true");
-        assertFinds(timers.late(queues, retention, 5_000, 15_000));
-        assertFinds(timers.late(queues, retention, 5_000, 15_001), "late=true");
+        assertFinds(timers.missing(queues, 20), "late=true");
+        assertFinds(timers.late(queues, 5_000, 15_000));
+        assertFinds(timers.late(queues, 5_000, 15_001), "late=true");
     }
 
     private TransactionModel.Half half(String text, End... requested) {
@@ -204,7 +204,7 @@ class DeliveryModelsTest {
         transactions.restored(restore);
         timers.restored(restore);
         assertFinds(transactions.missing(queues, clocks), "of other");
-        assertFinds(timers.missing(queues, retention, 3), "of other");
+        assertFinds(timers.missing(queues, 3), "of other");
     }
 
     @Test

@@ -3,10 +3,18 @@ package io.ringmq.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.backup.store.MemoryObjectStore;
+import io.ringmq.broker.state.ArchiveCommand;
+import io.ringmq.broker.state.RetentionCommand;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.client.admin.AccessRule;
 import io.ringmq.client.admin.Admin;
+import io.ringmq.remoting.body.LossBody;
+import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.Security;
+import io.ringmq.simulation.cluster.SimulatedRing;
+import io.ringmq.simulation.fault.Cleaning;
 import io.ringmq.simulation.fault.LiveSettings;
+import io.ringmq.simulation.workload.Backlogs;
 import io.ringmq.simulation.workload.Clients;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
@@ -15,7 +23,9 @@ import io.ringmq.store.state.StateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -106,6 +116,62 @@ class FailingChecksTest {
             });
             state.write(batch, state.appliedIndex());
         }
+    }
+
+    /** Runs a backlog whose segments are released, with an action on each replica of the first ring just before a check. */
+    private static Result afterRelease(Consumer<Replica> damage) {
+        Catalog catalog = Catalog.all();
+        catalog.faults().put("limit", Fault.setting((settings, random) -> settings.maxLogBytes = List.of(1L, 1L, 1L)));
+        catalog.workloads().put("damage", (simulation, random) -> {
+            SimulatedRing ring = simulation.cluster.rings.get(0);
+            simulation.cluster.scheduler.after(8_000, () -> Cleaning.endSegment(ring));
+            AtomicInteger steps = new AtomicInteger();
+            return unused -> {
+                if (steps.incrementAndGet() == 150) {
+                    ring.replicas.forEach(damage);
+                }
+            };
+        });
+        return Simulation.run(new Plan(1, List.of("backlogs", "damage"), List.of("limit"), 150), catalog);
+    }
+
+    @Test
+    void aPackThatVanishesFailsTheRun() {
+        assertFails("kept messages are readable", "lacks a message", afterRelease(replica -> {
+            try {
+                replica.state().files().delete(replica.state().files().list().get(0));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }));
+    }
+
+    @Test
+    void aReplicaThatHidesMessagesFailsTheRun() {
+        assertFails(
+                "kept messages are readable",
+                "and by the ring at",
+                afterRelease(
+                        replica -> state(replica).packs().keepsNothingBefore(replica.logStart(), replica.logStart())));
+    }
+
+    @Test
+    void aLossThatIsRecordedWithoutItsCauseFailsTheRun() {
+        assertFails("losses are ordered or recorded", "UNFINISHED for backlog-stopped", afterRelease(replica -> {
+            RetentionCommand trim = new RetentionCommand.Trim(
+                    Backlogs.TOPIC,
+                    Objects.requireNonNull(state(replica).find(Backlogs.TOPIC)).id(),
+                    Long.MAX_VALUE,
+                    List.of(new ArchiveCommand.QueueStart(0, 1_000), new ArchiveCommand.QueueStart(1, 1_000)),
+                    List.of(new RetentionCommand.Lost("backlog-stopped", LossBody.Reason.DISK_FULL, 1_000)));
+            Objects.requireNonNull(replica.ring())
+                    .group()
+                    .propose(List.of(trim.toRecord()), new Cleaning.IgnoredOutcome(), Runnable::run);
+        }));
+    }
+
+    private static SharedState state(Replica replica) {
+        return (SharedState) Objects.requireNonNull(replica.ring()).view();
     }
 
     @Test

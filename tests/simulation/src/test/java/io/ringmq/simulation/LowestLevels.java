@@ -63,9 +63,11 @@ final class LowestLevels {
     private static final Set<String> LEVEL_4 = Set.of(
             "abandoned",
             "archive",
+            "backlogs",
             "change-group",
             "change-topic",
             "delete-group",
+            "filling-disk",
             "group-expiry",
             "grpc-ordered",
             "hot-key",

@@ -2,6 +2,7 @@ package io.ringmq.simulation;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -23,6 +24,10 @@ record Plan(long seed, List<String> workloads, List<String> faults, int steps, L
     private static final List<Double> FAULT_SHARES = List.of(0.1, 0.15, 0.15, 0.25, 0.25, 0.25, 0.4, 0.4, 0.6, 0.9);
 
     private static final double USUAL_FAULT_SHARE = 0.6;
+
+    /** What retention must withstand. Each is in this share of the plans that would otherwise lack it. */
+    private static final Map<String, Double> COMMON =
+            Map.of("backlogs", 0.3, "filling-disk", 0.3, "retention", 0.4, "wrong-clock", 0.2);
 
     /** The mean pauses between two faults of one kind. */
     private static final List<Integer> STEPS_BETWEEN_FAULTS = List.of(20, 50, 100, 100, 250);
@@ -60,7 +65,8 @@ record Plan(long seed, List<String> workloads, List<String> faults, int steps, L
     private static List<String> some(long seed, String kind, Set<String> names, List<Double> shares) {
         double share = Simulation.oneOf(shares, random(seed, "share of each " + kind));
         return names.stream()
-                .filter(name -> random(seed, "choice of " + kind + " " + name).nextDouble() < share)
+                .filter(name -> random(seed, "choice of " + kind + " " + name).nextDouble()
+                        < share + (1 - share) * COMMON.getOrDefault(name, 0.0))
                 .toList();
     }
 

@@ -34,6 +34,17 @@ class ReachTest {
     private static final List<Rare> RARE = List.of(
             new Rare(List.of(), List.of("operator-requests"), "request RESTART_NODE"),
             new Rare(List.of("archive"), List.of("retention"), "record ADD_PACK", "record RELEASE_PACKS"),
+            new Rare(
+                    List.of("backlogs"),
+                    List.of("damaged-pack", "filling-disk", "retention"),
+                    "record NOTE_READERS",
+                    "record RELEASE_LOG",
+                    "request READ_STORED_MESSAGES"),
+            new Rare(
+                    List.of("commits"),
+                    List.of("dismiss-losses", "purge"),
+                    "request LIST_LOSSES",
+                    "request PURGE_TOPIC"),
             new Rare(List.of("compacted"), List.of("upgrade"), "record HOLD_ROWS"),
             new Rare(List.of("deduplicated-sends"), List.of("small-budgets"), "record SENT_BOUND"),
             new Rare(

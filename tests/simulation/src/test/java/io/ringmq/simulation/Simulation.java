@@ -1,9 +1,12 @@
 package io.ringmq.simulation;
 
+import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.simulation.check.BudgetsAndKeys;
+import io.ringmq.simulation.check.DeletedMessages;
 import io.ringmq.simulation.check.NoErrors;
 import io.ringmq.simulation.check.ReplicasEqual;
 import io.ringmq.simulation.cluster.ClusterSettings;
+import io.ringmq.simulation.cluster.Resources;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.Trace;
 import io.ringmq.simulation.model.Model;
@@ -75,6 +78,7 @@ public final class Simulation {
                 plan.workloads().stream().mapToInt(LowestLevels::of).reduce(settings.featureLevel, Math::max);
         this.cluster = new SimulatedCluster(plan.seed(), settings);
         cluster.rings.forEach(ring -> model(Models.class).add(ring.levels));
+        DeletedMessages.observe(this);
     }
 
     static Result run(Plan plan, Catalog catalog) {
@@ -203,6 +207,10 @@ public final class Simulation {
 
     private Result.@Nullable Failure runQuietPhase() {
         List.copyOf(injected.keySet()).forEach(this::end);
+        if (cluster.rings.stream().anyMatch(ring -> ring.featureLevel() < FeatureLevel.LEVEL_6)) {
+            // Such a ring keeps all its log after the first message that it must keep.
+            cluster.nodes.forEach(node -> node.disk.resize(Resources.DISK_BYTES));
+        }
         cluster.trace.event("the quiet phase begins");
         quietSinceMs = OptionalLong.of(cluster.scheduler.millis());
         long deadlineMs = cluster.scheduler.millis() + QUIET_MS;

@@ -67,6 +67,17 @@ class SimulationTest {
     }
 
     @Test
+    void backlogsCauseRefusalsAndLosses() {
+        Set<String> unseen = new TreeSet<>(List.of("cause=DISK_FULL", "cause=SIZE_LIMIT", "refuses sends to"));
+        List<String> faults = List.of("filling-disk", "group-expiry", "retention", "size-limit");
+        for (long seed = 1; seed <= MAX_RUNS && !unseen.isEmpty(); seed++) {
+            Plan plan = new Plan(seed, List.of("backlogs"), faults, Plan.STEPS);
+            assertPasses(plan, catalog).trace().events().forEach(event -> unseen.removeIf(event::contains));
+        }
+        assertEquals(Set.of(), unseen);
+    }
+
+    @Test
     void messagesThatAreLostBeforeTheirDeliveryFailTheRun() {
         catalog.workloads().put("loss", (simulation, random) -> {
             // A reset needs the group, which the first heartbeats create.

@@ -6,6 +6,7 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.header.GroupHeaders.DeleteSubscriptionGroupHeader;
+import io.ringmq.remoting.header.StorageHeaders.DismissLossesHeader;
 import io.ringmq.remoting.header.TopicHeaders.DeleteTopicHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.Header;
@@ -17,8 +18,12 @@ import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
 import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.model.Recount;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -108,9 +113,36 @@ final class Teardown {
         groups.removeIf(SystemTopics::isSystemGroup);
         groups.forEach(group -> send(
                 client, leader, RequestCode.DELETE_SUBSCRIPTIONGROUP, new DeleteSubscriptionGroupHeader(group, true)));
-        return groups.isEmpty()
-                ? BudgetsAndKeys.stored(leader).leftovers()
-                : List.of("the groups " + groups + " exist");
+        if (!groups.isEmpty()) {
+            return List.of("the groups " + groups + " exist");
+        }
+        send(client, leader, RequestCode.DISMISS_LOSSES, new DismissLossesHeader(null, null, Long.MAX_VALUE));
+        List<String> left = BudgetsAndKeys.stored(leader).leftovers();
+        ring.replicas.forEach(replica -> left.addAll(deadPacks(replica)));
+        return left;
+    }
+
+    /** Describes the packs in whose range no message is left. The ring's own topics keep theirs for {@code fileReservedTime}. */
+    private static List<String> deadPacks(Replica replica) {
+        SharedState state = (SharedState) Objects.requireNonNull(replica.ring()).view();
+        NavigableSet<Long> kept = new TreeSet<>();
+        for (TopicConfig topic : state.topics()) {
+            for (int id : state.usedQueues(topic.name())) {
+                state.queues()
+                        .readFromLog(topic.name(), id, state.firstInLog(topic.name(), id), Integer.MAX_VALUE)
+                        .forEach(entry -> kept.add(entry.physicalOffset()));
+            }
+        }
+        try {
+            return replica.state().files().list().stream()
+                    .filter(name -> kept.subSet(
+                                    Long.valueOf(name.substring(0, 19)), Long.valueOf(name.substring(20, 39)))
+                            .isEmpty())
+                    .map(name -> replica + " has the pack " + name)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void send(ClientTransport client, Replica leader, int code, Header header) {

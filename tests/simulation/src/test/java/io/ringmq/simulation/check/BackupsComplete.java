@@ -9,6 +9,7 @@ import io.ringmq.server.admin.ReplicaStatusBody;
 import io.ringmq.simulation.Check;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.cluster.Replica;
+import io.ringmq.simulation.cluster.ReplicaImage;
 import io.ringmq.simulation.cluster.SimulatedBucket;
 import io.ringmq.simulation.cluster.SimulatedCluster;
 import io.ringmq.simulation.cluster.SimulatedRing;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -90,11 +92,12 @@ public final class BackupsComplete implements Check {
             return "has a gap between " + periods;
         }
         String lost = lostPoint(cluster, points.backup(), periods);
-        return lost != null ? lost : shortenedPoint(cluster, points);
+        return lost != null ? lost : shortenedPoint(cluster, ring, points);
     }
 
-    /** A recent point must still restore as much of the log as it did when it was the last one. */
-    private @Nullable String shortenedPoint(SimulatedCluster cluster, RestorePoints points) {
+    /** A recent point must still restore as much of the log as it did when it was the last one, or else have its messages in packs. */
+    private @Nullable String shortenedPoint(SimulatedCluster cluster, SimulatedRing ring, RestorePoints points)
+            throws IOException {
         List<SeenLog> seen = seenLogs.computeIfAbsent(points.backup(), any -> new ArrayList<>());
         long nowMs = cluster.scheduler.millis();
         seen.removeIf(log -> log.atMs < nowMs - SimulatedBucket.OPTIONS.windowMs() / 2
@@ -103,11 +106,21 @@ public final class BackupsComplete implements Check {
         if (last != null) {
             seen.add(new SeenLog(nowMs, last, restoredStart(points, last)));
         }
-        return seen.stream()
-                .filter(log -> restoredStart(points, log.point) > log.startOffset)
-                .map(log -> "restores the log from " + restoredStart(points, log.point) + " instead of " + log)
-                .findFirst()
-                .orElse(null);
+        for (ListIterator<SeenLog> logs = seen.listIterator(); logs.hasNext(); ) {
+            SeenLog log = logs.next();
+            long start = restoredStart(points, log.point);
+            if (start > log.startOffset) {
+                ReplicaImage image =
+                        ReplicaImage.restored(ReplicaImage.reader(cluster.bucket, points), ring, log.point.lastIndex());
+                if (image == null
+                        || FeatureLevel.storedIn(image.state()) < FeatureLevel.LEVEL_6
+                        || (!ring.packed.mayBeDamaged && ring.packed.unreadable(image) != null)) {
+                    return "restores the log from " + start + " instead of " + log;
+                }
+                logs.set(new SeenLog(log.atMs, log.point, start));
+            }
+        }
+        return null;
     }
 
     private static long restoredStart(RestorePoints points, LogObject point) {

@@ -6,17 +6,17 @@ import io.ringmq.backup.restore.BackupReader;
 import io.ringmq.backup.restore.Verification;
 import io.ringmq.simulation.Check;
 import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.cluster.PackedMessages;
 import io.ringmq.simulation.cluster.Replica;
-import io.ringmq.simulation.cluster.RestoredState;
+import io.ringmq.simulation.cluster.ReplicaImage;
 import io.ringmq.simulation.cluster.SimulatedBucket;
 import io.ringmq.simulation.cluster.SimulatedRing;
-import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.store.state.Family;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ringmq backup verify} finds no problem in a backup, and a restore from it leads to the leader's state. */
+/** {@code ringmq backup verify} finds no problem in a backup, and a restore from it gives the leader's state and messages. */
 public final class BackupsRestore implements Check {
     /** Each check downloads the whole log twice, so most are left out. */
     private static final int EVERY = 3;
@@ -49,13 +49,14 @@ public final class BackupsRestore implements Check {
             return null;
         }
         RestorePoints points = RestorePoints.read(bucket.store, id);
-        BackupReader reader = RestoredState.reader(bucket, points);
+        BackupReader reader = ReplicaImage.reader(bucket, points);
         List<String> problems = new Verification(reader).run(() -> points).problems();
         if (!problems.isEmpty()) {
             return "fails its verification: " + problems;
         }
-        RestoredState restored = RestoredState.at(reader, ring, leader.state().appliedIndex());
-        long trimmed = simulation.model(RetentionModel.class).deletedBelow(ring.name);
+        ReplicaImage restored =
+                ReplicaImage.restored(reader, ring, leader.state().appliedIndex());
+        long trimmed = ring.highestLogStart;
         for (Family family : Family.values()) {
             if (restored != null
                     && ReplicasEqual.checksum(restored.state(), family, trimmed)
@@ -63,7 +64,9 @@ public final class BackupsRestore implements Check {
                 return "gives another " + family + " than " + leader + " has";
             }
         }
-        return null;
+        PackedMessages.Unreadable lacking =
+                restored == null || ring.packed.mayBeDamaged ? null : ring.packed.unreadable(restored);
+        return lacking == null ? null : "lacks a message: " + lacking;
     }
 
     @Override

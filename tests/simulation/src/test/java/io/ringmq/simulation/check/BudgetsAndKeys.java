@@ -55,14 +55,17 @@ public final class BudgetsAndKeys implements Check {
 
     /** Returns a view of a replica's state, which is valid until the next task runs. */
     public static StoredState stored(Replica replica) {
+        return stored(replica.state());
+    }
+
+    static StoredState stored(StateStore state) {
         return new StoredState(family -> {
             List<StoredState.Entry> entries = new ArrayList<>();
-            replica.state()
-                    .scan(
-                            Family.valueOf(family),
-                            KeyRange.all(),
-                            StateStore.Direction.ASCENDING,
-                            (key, value) -> entries.add(new StoredState.Entry(key, value)));
+            state.scan(
+                    Family.valueOf(family),
+                    KeyRange.all(),
+                    StateStore.Direction.ASCENDING,
+                    (key, value) -> entries.add(new StoredState.Entry(key, value)));
             return entries;
         });
     }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.ringmq.broker.message.DamagedMessageException;
 import io.ringmq.simulation.Check;
 import io.ringmq.simulation.Simulation;
 import java.io.PrintWriter;
@@ -21,7 +22,7 @@ import org.slf4j.Marker;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
-/** No exception escapes a task, nothing is logged as an error, and no exception that shows a bug is logged at all. */
+/** No exception escapes a task, nothing but real damage is logged as an error, and no exception that shows a bug is logged at all. */
 public final class NoErrors implements Check {
     private static final List<Class<? extends Throwable>> BUGS = List.of(
             ArithmeticException.class,
@@ -33,13 +34,15 @@ public final class NoErrors implements Check {
             NullPointerException.class);
 
     /** The findings of the latest run on each thread. */
-    private static final ThreadLocal<List<String>> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<List<Logged>> CURRENT = new ThreadLocal<>();
 
     static {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new Recorder());
     }
 
-    private final List<String> logged = new ArrayList<>();
+    private final List<Logged> logged = new ArrayList<>();
+
+    private record Logged(String text, boolean reportsDamage) {}
 
     public NoErrors() {
         CURRENT.set(logged);
@@ -48,7 +51,12 @@ public final class NoErrors implements Check {
     @Override
     public @Nullable String violation(Simulation simulation) {
         List<Throwable> escaped = simulation.cluster.scheduler.escaped;
-        return escaped.isEmpty() ? DeliveryChecks.first(logged) : "a task has thrown" + stack(escaped.get(0));
+        boolean hasDamage = simulation.cluster.rings.stream().anyMatch(ring -> ring.packed.mayBeDamaged);
+        List<String> errors = logged.stream()
+                .filter(line -> !(hasDamage && line.reportsDamage))
+                .map(Logged::text)
+                .toList();
+        return escaped.isEmpty() ? DeliveryChecks.first(errors) : "a task has thrown" + stack(escaped.get(0));
     }
 
     @Override
@@ -82,12 +90,14 @@ public final class NoErrors implements Check {
                 @Nullable String format,
                 Object @Nullable [] arguments,
                 @Nullable Throwable given) {
-            List<String> logged = CURRENT.get();
+            List<Logged> logged = CURRENT.get();
             if (logged != null && format != null) {
                 Throwable failure = given == null ? MessageFormatter.getThrowableCandidate(arguments) : given;
                 if (level.isGreaterOrEqual(Level.ERROR) || showsBug(failure)) {
                     FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
-                    logged.add(logger.getName() + " has logged: " + line.getMessage() + stack(failure));
+                    logged.add(new Logged(
+                            logger.getName() + " has logged: " + line.getMessage() + stack(failure),
+                            failure instanceof DamagedMessageException && !showsBug(failure)));
                 }
             }
             return FilterReply.NEUTRAL;

@@ -6,11 +6,12 @@ import io.ringmq.simulation.Check;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.cluster.Replica;
 import io.ringmq.simulation.cluster.SimulatedRing;
-import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.store.queue.QueueIndex;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateStore;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32;
@@ -18,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** No replica fails, replicas that have applied the same entries have the same state, and all catch up. */
 public final class ReplicasEqual implements Check {
+    /** The key that describes the packs of one replica. */
+    private static final byte[] PACKED_FROM = "packedFrom".getBytes(StandardCharsets.US_ASCII);
+
     @Override
     public @Nullable String violation(Simulation simulation) {
         for (SimulatedRing ring : simulation.cluster.rings) {
-            long trimmed = simulation.model(RetentionModel.class).deletedBelow(ring.name);
+            long trimmed = ring.highestLogStart;
             Map<Long, Replica> byIndex = new HashMap<>();
             for (Replica replica : ring.replicas) {
                 Ring running = replica.ring();
@@ -45,11 +49,11 @@ public final class ReplicasEqual implements Check {
         return null;
     }
 
-    /** Leaves out the index of the log below a physical offset, which each replica trims on its own. */
+    /** Leaves out the indexes of the log below a physical offset, which each replica trims on its own. */
     static long checksum(StateStore state, Family family, long trimmed) {
         CRC32 checksum = new CRC32();
         state.scan(family, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
-            if (family == Family.QUEUE_INDEX && QueueIndex.firstPhysicalOffset(value) < trimmed) {
+            if (isLocal(family, key, value, trimmed)) {
                 return true;
             }
             checksum.update(key);
@@ -58,6 +62,17 @@ public final class ReplicasEqual implements Check {
             return true;
         });
         return checksum.getValue();
+    }
+
+    private static boolean isLocal(Family family, byte[] key, byte[] value, long trimmed) {
+        return switch (family) {
+            case QUEUE_INDEX -> QueueIndex.firstPhysicalOffset(value) < trimmed;
+            // A replica trims the coalesced keys of full segments even before it deletes them. KeptMessages looks keys
+            // up instead.
+            case KEY_INDEX -> key[0] != -1;
+            case META -> Arrays.equals(key, PACKED_FROM);
+            default -> false;
+        };
     }
 
     @Override

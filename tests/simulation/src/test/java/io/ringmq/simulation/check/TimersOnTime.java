@@ -4,7 +4,6 @@ import io.ringmq.simulation.Check;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.model.ClockModel;
 import io.ringmq.simulation.model.QueueModel;
-import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.simulation.model.TimerModel;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +18,9 @@ public final class TimersOnTime implements Check {
         List<String> found = new ArrayList<>(timers.forbidden(queues, simulation.model(ClockModel.class)));
         simulation
                 .quietSinceMs()
-                .ifPresent(sinceMs -> found.addAll(timers.late(
-                        queues,
-                        simulation.model(RetentionModel.class),
-                        sinceMs,
-                        simulation.cluster.scheduler.millis())));
+                .ifPresent(
+                        sinceMs -> found.addAll(timers.late(queues, sinceMs, simulation.cluster.scheduler.millis())));
+
         return DeliveryChecks.first(found);
     }
 
@@ -31,9 +28,6 @@ public final class TimersOnTime implements Check {
     public @Nullable String pending(Simulation simulation) {
         return DeliveryChecks.first(simulation
                 .model(TimerModel.class)
-                .missing(
-                        simulation.model(QueueModel.class),
-                        simulation.model(RetentionModel.class),
-                        simulation.cluster.scheduler.millis()));
+                .missing(simulation.model(QueueModel.class), simulation.cluster.scheduler.millis()));
     }
 }

@@ -2,12 +2,10 @@ package io.ringmq.simulation.cluster;
 
 import io.ringmq.backup.format.BackupId;
 import io.ringmq.backup.format.RestorePoints;
-import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.state.ArchiveState;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.state.SharedState;
-import io.ringmq.store.state.MemoryStateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -24,8 +22,7 @@ public final class Backup {
     private final SimulatedRing ring;
     private final List<Replica> holders;
     private final long index;
-    private final long logStart;
-    private final MemoryStateStore state;
+    private final ReplicaImage files;
     private final SimulatedCluster cluster;
     private final @Nullable BackupId uploads;
     private final Map<Queue, Long> ends = new HashMap<>();
@@ -39,8 +36,8 @@ public final class Backup {
         this.ring = ring;
         this.holders = holders;
         index = ring.raft.committedIndex();
-        logStart = source.logStart();
-        state = Replica.copyOf(source.state());
+        files = new ReplicaImage(
+                new Checkpoint(source.state()).copy(), source.log().start(), index);
         RingView view = Objects.requireNonNull(source.ring()).view();
         view.topics().forEach(topic -> {
             // A queue that the topic has lost keeps its messages.
@@ -67,9 +64,8 @@ public final class Backup {
      * @param ofAll whether every node gets the backup back. Otherwise the source is recovered alone
      */
     public static @Nullable Backup take(SimulatedCluster cluster, SimulatedRing ring, Replica source, boolean ofAll) {
-        Ring running = source.ring();
-        boolean healthy = running != null
-                && running.group().log().lastIndex() == ring.raft.committedIndex()
+        boolean healthy = ring.caughtUp().contains(source)
+                && !ring.packed.mayBeDamaged
                 && !source.isRestored()
                 && ring.hasAllVoters();
         return healthy ? new Backup(cluster, ring, source, ofAll ? ring.replicas : List.of(source)) : null;
@@ -96,24 +92,24 @@ public final class Backup {
                 ring.replicas.stream().filter(replica -> replica.ring() != null).toList();
         running.forEach(Replica::crash);
         ring.replicas.forEach(Replica::empty);
-        RestoredState files = fromBucket().orElse(new RestoredState(state, logStart));
-        // The models do not expect messages to return that retention had deleted.
-        long start = Math.max(logStart, files.logStart());
-        holders.forEach(holder -> holder.replaceFiles(Replica.copyOf(files.state()), start, true));
+        ReplicaImage image = fromBucket().orElse(files);
+        holders.forEach(holder -> holder.restore(image));
+        ring.restored(index);
         ring.raft.restore(index, holders.stream().map(holder -> holder.peer).toList());
         whileStopped.run();
         running.forEach(Replica::start);
     }
 
     /** Returns the same moment as the bucket has it, if the ring has uploaded it and it has not expired. */
-    private Optional<RestoredState> fromBucket() {
+    private Optional<ReplicaImage> fromBucket() {
         try {
             RestorePoints points = uploads == null ? null : RestorePoints.read(cluster.bucket.store, uploads);
             if (points == null || points.points().stream().noneMatch(point -> point.lastIndex() >= index)) {
                 return Optional.empty();
             }
-            Optional<RestoredState> restored =
-                    Optional.ofNullable(RestoredState.at(RestoredState.reader(cluster.bucket, points), ring, index));
+            Optional<ReplicaImage> restored = Optional.ofNullable(
+                    ReplicaImage.restored(ReplicaImage.reader(cluster.bucket, points), ring, index));
+            restored = restored.filter(image -> !ring.packed.mayBeDamaged || ring.packed.unreadable(image) == null);
             restored.ifPresent(any -> cluster.trace.event(ring.name + " is downloaded from the bucket"));
             return restored;
         } catch (IOException e) {

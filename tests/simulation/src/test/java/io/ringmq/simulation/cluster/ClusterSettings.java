@@ -2,6 +2,9 @@ package io.ringmq.simulation.cluster;
 
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.time.Moderation;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 
 /** What the workloads and faults of a plan decide before the cluster starts. Each field begins with its default. */
 public final class ClusterSettings {
@@ -33,8 +36,25 @@ public final class ClusterSettings {
     /** For how long after the first start one node lacks the bucket, or 0. */
     public long lateMountMs;
 
-    /** Whether forced cleaning deletes log that has not been uploaded. */
+    /** Whether a nearly full disk deletes log that has not been uploaded. */
     public boolean backupAllowsGaps;
+
+    /** The size of each node's disk. */
+    public long diskBytes = Resources.DISK_BYTES;
+
+    /** The values of {@code maxLogBytes} in the files of the nodes, in their order. */
+    public List<Long> maxLogBytes = Collections.nCopies(3, Long.MAX_VALUE);
+
+    /** The value of {@code fileReservedTime}. */
+    public int reservedHours = 72;
+
+    /** The hours of {@code deleteWhen}. A run begins at 22:13. */
+    public Set<Integer> deleteHours = Set.of(4);
+
+    /** Whether the files of segments date from 1970, so that those from before an upgrade to level 6 are old. */
+    public boolean oldSegments;
+
+    public long snapshotEveryMs = 30_000;
 
     /** When rings work in larger batches. The simulated processors always count as saturated. */
     public Moderation.Limits moderation = Moderation.Limits.of(0);

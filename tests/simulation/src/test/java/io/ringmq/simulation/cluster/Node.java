@@ -8,11 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A machine with a wall clock and one replica of each ring. */
+/** A machine with a wall clock, a disk and one replica of each ring. */
 public final class Node {
     public final String name;
     public final List<Replica> replicas = new ArrayList<>();
     public final Clock clock = new WallClock();
+    public final SimulatedDisk disk;
+
+    /** The value of {@code maxLogBytes} in the node's file. */
+    public long maxLogBytes = Long.MAX_VALUE;
 
     private final Scheduler scheduler;
     private final Runnable ended;
@@ -26,6 +30,7 @@ public final class Node {
         this.ended = ended;
         this.name = name;
         this.scheduler = scheduler;
+        disk = new SimulatedDisk(scheduler, replicas);
     }
 
     /** Kills the node, and returns its restart. A node that was crashed twice starts when both have been run. */

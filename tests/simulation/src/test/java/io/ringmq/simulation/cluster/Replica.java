@@ -16,6 +16,7 @@ import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.config.Zones;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.pull.PullLimits;
+import io.ringmq.broker.ring.EntryGuard;
 import io.ringmq.broker.ring.RestoredFlag;
 import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.ring.RingSettings;
@@ -38,12 +39,9 @@ import io.ringmq.remoting.transport.ConnectionListener;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CommitLogOptions;
+import io.ringmq.store.disk.DiskFile;
 import io.ringmq.store.disk.MemoryDisk;
-import io.ringmq.store.state.Family;
-import io.ringmq.store.state.FrozenState;
-import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.MemoryStateStore;
-import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +50,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -61,10 +58,10 @@ import org.jspecify.annotations.Nullable;
 /** One ring on one node: its disks, and the real {@link Ring} while it runs, wired as a broker wires it. */
 public final class Replica {
     private static final long FLUSH_EVERY_MS = 5_000;
-    private static final long SNAPSHOT_EVERY_MS = 7_000;
+    private static final long SNAPSHOT_FOR_BACKUP_EVERY_MS = 7_000;
     private static final long COPY_MS = 500;
     private static final String MAINTENANCE = "maintenance";
-    static final CommitLogOptions LOG =
+    public static final CommitLogOptions LOG =
             CommitLogOptions.defaults().withSegmentBytes(1 << 19).withPreallocateBytes(1 << 16);
 
     public final Node node;
@@ -83,8 +80,10 @@ public final class Replica {
     private @Nullable Ring ring;
     private boolean copying;
 
-    /** Where the log began on the replica whose state was last copied. That state has no index of what is before. */
-    private long copiedLogStart;
+    /** The log and the snapshots of the last process, which stay on the disk. */
+    private @Nullable CommitLog log;
+
+    private @Nullable SimulatedSnapshots snapshots;
 
     Replica(SimulatedCluster cluster, SimulatedRing owner, Node node, RaftPeer peer, int port) {
         this.cluster = cluster;
@@ -129,7 +128,7 @@ public final class Replica {
                         new SimulatedAdminNode(node, node.clock.instant(), Resources.DISK_BYTES),
                         control),
                 state,
-                cluster.trace.reach.recordingGuard(),
+                guard(),
                 restored,
                 applier -> openGroup(started, applier));
         ring = opened;
@@ -145,6 +144,14 @@ public final class Replica {
         applyMaintenance();
         opened.register();
         started.every("the flush of the state", FLUSH_EVERY_MS, Runnable::run, state::flush);
+    }
+
+    private EntryGuard guard() {
+        EntryGuard recording = cluster.trace.reach.recordingGuard();
+        return (fold, entry, results) -> {
+            owner.log.applying(entry);
+            recording.apply(fold, entry, results);
+        };
     }
 
     private List<RingGate> gatesOfNode() {
@@ -186,7 +193,8 @@ public final class Replica {
         if (running) {
             crash();
         }
-        replaceFiles(new MemoryStateStore(), 0, false);
+        replaceFiles(new MemoryStateStore());
+        restored.set = false;
         backupUse = new MemoryStoreUse();
         archiveUse = new MemoryStoreUse();
         owner.raft.empty(peer);
@@ -195,12 +203,22 @@ public final class Replica {
         }
     }
 
-    /** Replaces the files of a stopped replica. The next start rebuilds the log up to the index of the state. */
-    void replaceFiles(MemoryStateStore newState, long logStart, boolean isRestored) {
-        copiedLogStart = logStart;
+    private void replaceFiles(MemoryStateStore newState) {
         disk = new MemoryDisk();
         state = newState;
-        restored.set = isRestored;
+        log = null;
+        snapshots = null;
+    }
+
+    /** Replaces the files of a stopped replica. */
+    private void install(ReplicaImage image) {
+        replaceFiles(new Checkpoint(image.state()).copy());
+        image.writeLog(disk, owner.raft);
+    }
+
+    void restore(ReplicaImage image) {
+        install(image);
+        restored.set = true;
     }
 
     boolean isRestored() {
@@ -208,7 +226,7 @@ public final class Replica {
     }
 
     private SimulatedRaftGroup openGroup(SimulatedProcess started, LogApplier applier) {
-        CommitLog log;
+        disk.setLastModifiedMs(name -> cluster.settings.oldSegments ? 0 : cluster.scheduler.millis());
         try {
             log = CommitLog.open(disk, LOG, Runnable::run);
         } catch (IOException e) {
@@ -220,20 +238,17 @@ public final class Replica {
                 started.after(COPY_MS, this::installCopy);
             }
         });
-        if (log.startOffset() < copiedLogStart) {
-            log.truncatePrefix(state.appliedIndex());
-            log.deleteSegmentsBefore(copiedLogStart);
-        }
-        if (cluster.settings.backup) {
-            SimulatedSnapshots snapshots = new SimulatedSnapshots(group, state);
-            group.setSnapshots(snapshots);
-            started.every("the snapshot", SNAPSHOT_EVERY_MS, Runnable::run, snapshots::take);
-        }
+        boolean backup = cluster.settings.backup;
+        snapshots = new SimulatedSnapshots(group, state, started, snapshots == null ? null : snapshots.lease(), backup);
+        group.setSnapshots(snapshots);
+        long everyMs = backup ? SNAPSHOT_FOR_BACKUP_EVERY_MS : cluster.settings.snapshotEveryMs;
+        started.every("the snapshot", everyMs, Runnable::run, snapshots::take);
         introduce(group);
         return group;
     }
 
     private void introduce(SimulatedRaftGroup group) {
+        Introduction before = group.membership().own();
         group.membership()
                 .introduce(new Introduction(
                                 "simulated",
@@ -243,7 +258,8 @@ public final class Replica {
                                 resources.diskBytes,
                                 List.of(StoreRole.BACKUP.announcement(), StoreRole.ARCHIVE.announcement()))
                         .withClientPorts(Map.of(owner.name, port))
-                        .withReading(group.membership().own().reading()));
+                        .withReading(before.reading()));
+        Stream.ofNullable(before.disk()).forEach(group.membership()::announce);
     }
 
     /** Changes the heap and the disk from which the budgets are derived. */
@@ -255,38 +271,79 @@ public final class Replica {
         }
     }
 
-    /** Restarts with the leader's state. If the leader is out of reach, a later heartbeat asks again. */
+    /** Restarts with the leader's newest snapshot and its log up to there. If that fails, a later heartbeat asks again. */
     private void installCopy() {
         copying = false;
         Replica leader = owner.leader();
-        if (leader == null || leader.equals(this) || !cluster.network.reaches(node.name, leader.node.name)) {
+        if (leader == null || !needsCopy() || !cluster.network.reaches(node.name, leader.node.name)) {
+            return;
+        }
+        SimulatedSnapshots offered = Objects.requireNonNull(leader.snapshots);
+        SimulatedSnapshots.Snapshot snapshot = offered.lease();
+        ReplicaImage image = snapshot == null
+                ? null
+                : new ReplicaImage(
+                        snapshot.checkpoint().copy(),
+                        leader.log().start(),
+                        snapshot.manifest().index());
+        if (image == null || (equals(owner.intact) && owner.packed.unreadable(image) != null)) {
+            var unused = offered.take();
             return;
         }
         cluster.trace.event(this + " installs a copy of " + leader);
         crash();
-        state = copyOf(leader.state);
-        copiedLogStart = leader.logStart();
+        install(image);
         start();
     }
 
-    long logStart() {
-        return Objects.requireNonNull(ring).group().log().startOffset();
+    /** Returns whether the replica runs, and lacks entries that the leader has truncated. */
+    public boolean needsCopy() {
+        return ring != null && ((SimulatedRaftGroup) ring.group()).needsCopy();
     }
 
-    static MemoryStateStore copyOf(StateStore original) {
-        MemoryStateStore copy = new MemoryStateStore();
-        try (FrozenState source = original.freeze();
-                StateBatch batch = copy.newBatch()) {
-            for (Family family : Family.values()) {
-                source.scan(family, KeyRange.all(), (key, value) -> {
-                    batch.put(family, key, value);
-                    return true;
-                });
-            }
-            copy.write(batch, original.appliedIndex());
+    /** Takes a snapshot at once if the replica runs, and truncates its log up to there, as the next snapshot would. */
+    public void truncateLog() {
+        if (ring != null) {
+            log().truncatePrefix(Objects.requireNonNull(snapshots).takeNow() + 1);
         }
-        copy.flush();
-        return copy;
+    }
+
+    /** Returns the index of the last entry that Raft has applied, or -1 while the node is down. */
+    public long appliedIndex() {
+        return ring == null ? -1 : ring.group().status().progress().appliedIndex();
+    }
+
+    CommitLog log() {
+        return Objects.requireNonNull(log);
+    }
+
+    /** Returns the physical offset at which the log begins. */
+    public long logStart() {
+        return log == null ? 0 : log.startOffset();
+    }
+
+    /** Returns the space that the log and the packs take, including the packs that only the newest snapshot has. */
+    long sizeBytes() {
+        SimulatedSnapshots.Snapshot snapshot = snapshots == null ? null : snapshots.lease();
+        Map<String, DiskFile> linked = snapshot == null ? Map.of() : snapshot.checkpoint().packs;
+        long bytes = log == null ? 0 : log.endOffset() - log.startOffset();
+        try {
+            for (DiskFile pack : linked.values()) {
+                bytes += pack.size();
+            }
+            for (String name : state.files().list()) {
+                bytes += linked.containsKey(name) ? 0 : state.files().open(name).size();
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void runDuty(Runnable task) {
+        owner.packed.mayBeDamaged |= node.disk.wasFullSince(cluster.scheduler.millis() - 2_000) && needsCopy();
+        owner.aroundDuties.accept(this, task);
+        owner.highestLogStart = Math.max(owner.highestLogStart, logStart());
     }
 
     private RingRuntime runtime(SimulatedProcess started, HandlerTable.Builder handlers) {
@@ -309,12 +366,12 @@ public final class Replica {
                 node.clock,
                 uptimeMs,
                 started,
-                started.duties,
+                task -> started.duties.execute(() -> runDuty(task)),
                 started.workers,
                 new Moderation(cluster.settings.moderation, new ActiveRings(), () -> 1, uptimeMs),
                 cluster.random,
                 new UniqueMessageIds(InetAddress.getLoopbackAddress(), port, node.clock, cluster.random),
-                resources,
+                node.disk,
                 resources.capacity(),
                 Nameservers.over(List.of(SimulatedCluster.NAMESERVER), transport),
                 Peers.over(transport),
@@ -340,7 +397,11 @@ public final class Replica {
                 new OffsetCommits.Bounds(100, 1_000),
                 new WaitingRequests.Bounds(100, 1_000),
                 TransactionSettings.everyMs(cluster.settings.transactionCheckIntervalMs),
-                new RetentionSettings(72, Set.of(4), Long.MAX_VALUE, new RetentionSettings.DiskRatios(75, 85, 90)),
+                new RetentionSettings(
+                        cluster.settings.reservedHours,
+                        cluster.settings.deleteHours,
+                        node.maxLogBytes,
+                        SimulatedDisk.RATIOS),
                 List.of());
     }
 

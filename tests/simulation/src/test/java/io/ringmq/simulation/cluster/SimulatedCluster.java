@@ -56,7 +56,11 @@ public final class SimulatedCluster {
             network.security.enforce();
         }
         nodes.forEach(node -> machines.add(node.name));
-        nodes.forEach(node -> node.upgrade(settings.featureLevel));
+        for (Node node : nodes) {
+            node.upgrade(settings.featureLevel);
+            node.disk.resize(settings.diskBytes);
+            node.maxLogBytes = settings.maxLogBytes.get(nodes.indexOf(node));
+        }
         bucket = new SimulatedBucket(scheduler, settings.backup);
         if (settings.lateMountMs > 0) {
             Node late = nodes.get(random.nextInt(nodes.size()));
@@ -100,6 +104,7 @@ public final class SimulatedCluster {
 
     private void tick() {
         scheduler.after(SimulatedRaft.TICK_MS, this::tick);
+        nodes.forEach(node -> node.disk.measure());
         rings.forEach(SimulatedRing::tick);
     }
 

@@ -11,6 +11,7 @@ import io.ringmq.store.record.RecordReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A ring with a replica on each node. A replica is not a member while an operator replaces it. */
@@ -19,6 +20,17 @@ public final class SimulatedRing {
     public final SimulatedRaft raft;
     public final List<Replica> replicas = new ArrayList<>();
     public final LevelModel levels;
+    public final CommittedLog log = new CommittedLog();
+    public final PackedMessages packed = new PackedMessages(log);
+
+    /** The physical offset from which no replica has ever deleted its log. */
+    public long highestLogStart;
+
+    /** Runs each task in which a replica does its duties, such as retention. */
+    public BiConsumer<Replica, Runnable> aroundDuties = (replica, task) -> task.run();
+
+    /** Since the first damage to a pack: a replica that keeps its files, so that the ring has every message. */
+    public @Nullable Replica intact;
 
     /** Observers that would otherwise miss what a replica has applied since their last sample. */
     public final List<Runnable> beforeCrash = new ArrayList<>();
@@ -41,6 +53,7 @@ public final class SimulatedRing {
         }
         // With a generator of its own, a ring elects the same leaders when a workload is left out.
         raft = new SimulatedRaft(name, members, new NetworkLinks(cluster), new Random(cluster.random.nextLong()));
+        raft.onProposal((body, index) -> log.proposed(index, body, cluster.scheduler.millis()));
         levels = new LevelModel(name);
         tracedVoters = members;
         replicas.forEach(Replica::start);
@@ -60,6 +73,13 @@ public final class SimulatedRing {
         return raft.members().voters().size() == replicas.size()
                 && replicas.stream().noneMatch(replica -> raft.isEmptied(replica.peer))
                 && !raft.isChanging();
+    }
+
+    /** Returns the replicas that run and have applied all committed entries. */
+    public List<Replica> caughtUp() {
+        return replicas.stream()
+                .filter(replica -> replica.appliedIndex() == raft.committedIndex())
+                .toList();
     }
 
     /** Returns the committed feature level. */
@@ -85,6 +105,13 @@ public final class SimulatedRing {
         if (leading != null && leading.group().isLeader()) {
             levels.served(leading.view().featureLevel());
         }
+    }
+
+    /** Records that a restore has taken the ring back to an entry. */
+    void restored(long index) {
+        intact = null;
+        observedIndex = Math.min(observedIndex, index);
+        log.truncate(index);
     }
 
     private int supportedLevel() {

@@ -1,24 +1,18 @@
 package io.ringmq.simulation.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ringmq.broker.state.FeatureLevel;
+import io.ringmq.broker.time.Timer;
 import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SimulatedRaftGroup;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.raft.snapshot.SnapshotLease;
 import io.ringmq.raft.snapshot.Snapshots;
-import io.ringmq.store.commitlog.ChainPoint;
 import io.ringmq.store.commitlog.CommitLog;
-import io.ringmq.store.state.Family;
-import io.ringmq.store.state.FrozenState;
-import io.ringmq.store.state.KeyRange;
-import io.ringmq.store.state.MemoryStateStore;
-import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateStore;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import java.io.EOFException;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -26,76 +20,93 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of a replica, each of which is one file in memory. They end with the process. */
-public final class SimulatedSnapshots implements Snapshots {
+/** The snapshots of a replica's process. As in Raft, each truncates the log up to the one before it. */
+final class SimulatedSnapshots implements Snapshots {
+    private static final long TAKE_MS = 5;
+
     private final SimulatedRaftGroup group;
     private final StateStore state;
+    private final Timer timer;
+    private final boolean describesFiles;
+    private final List<String> damagedPacks;
     private @Nullable Snapshot newest;
+    private @Nullable CompletableFuture<Long> taking;
 
-    SimulatedSnapshots(SimulatedRaftGroup group, StateStore state) {
+    /**
+     * Creates the snapshots.
+     *
+     * @param newest the snapshot that an earlier process has left
+     * @param describesFiles whether manifests list the files, which takes time and which only a backup needs
+     */
+    SimulatedSnapshots(
+            SimulatedRaftGroup group,
+            StateStore state,
+            Timer timer,
+            @Nullable Snapshot newest,
+            boolean describesFiles) {
         this.group = group;
         this.state = state;
-    }
-
-    /** Returns the state that the file of a snapshot holds. */
-    public static MemoryStateStore decode(Manifest manifest, byte[] file) {
-        MemoryStateStore decoded = new MemoryStateStore();
-        try (StateBatch batch = decoded.newBatch()) {
-            for (ByteBuffer in = ByteBuffer.wrap(file); in.hasRemaining(); ) {
-                Family family = Family.valueOf(new String(next(in), UTF_8));
-                batch.put(family, next(in), next(in));
-            }
-            decoded.write(batch, manifest.stateIndex());
-        }
-        decoded.flush();
-        return decoded;
-    }
-
-    private static byte[] next(ByteBuffer in) {
-        byte[] bytes = new byte[in.getInt()];
-        in.get(bytes);
-        return bytes;
-    }
-
-    private byte[] encode() {
-        ByteArrayOutputStream file = new ByteArrayOutputStream();
-        try (FrozenState frozen = state.freeze()) {
-            for (Family family : Family.values()) {
-                frozen.scan(family, KeyRange.all(), (key, value) -> {
-                    for (byte[] part : List.of(family.name().getBytes(UTF_8), key, value)) {
-                        file.writeBytes(ByteBuffer.allocate(Integer.BYTES)
-                                .putInt(part.length)
-                                .array());
-                        file.writeBytes(part);
-                    }
-                    return true;
-                });
-            }
-        }
-        return file.toByteArray();
+        this.timer = timer;
+        this.newest = newest;
+        damagedPacks = newest == null ? new ArrayList<>() : newest.damagedPacks;
+        this.describesFiles = describesFiles;
     }
 
     @Override
     public CompletableFuture<Long> take() {
+        if (taking == null) {
+            CompletableFuture<Long> begun = new CompletableFuture<>();
+            taking = begun;
+            timer.after(TAKE_MS, () -> {
+                taking = null;
+                begun.complete(takeNow());
+            });
+        }
+        return taking;
+    }
+
+    /** Takes a snapshot unless nothing was applied since the last, and returns the index of the newest. */
+    long takeNow() {
         CommitLog log = group.log();
-        // The log has only applied entries.
-        ChainPoint point = Objects.requireNonNull(log.pointAfter(log.lastIndex()));
-        byte[] file = encode();
+        long index = group.status().progress().appliedIndex();
+        long previous = newest == null ? 0 : newest.manifest.index();
+        if (index > previous) {
+            state.flush();
+            Checkpoint checkpoint = new Checkpoint(state);
+            List<String> voters =
+                    group.status().members().stream().map(RaftPeer::toString).toList();
+            newest = new Snapshot(
+                    new Manifest(
+                            group.name(),
+                            Objects.requireNonNull(log.pointAfter(index)),
+                            checkpoint.stateIndex,
+                            log.startOffset(),
+                            new Manifest.Members(voters, List.of(), List.of(), List.of()),
+                            describesFiles
+                                    ? checkpoint.files().stream()
+                                            .map(name -> describe(checkpoint, name))
+                                            .toList()
+                                    : List.of(),
+                            FeatureLevel.storedIn(state)),
+                    checkpoint,
+                    damagedPacks);
+            log.truncatePrefix(previous + 1);
+        }
+        return index;
+    }
+
+    private static Manifest.StateFile describe(Checkpoint checkpoint, String name) {
+        byte[] content = checkpoint.read(name);
         CRC32C crc = new CRC32C();
-        crc.update(file);
-        List<String> voters =
-                group.status().members().stream().map(RaftPeer::toString).toList();
-        newest = new Snapshot(
-                new Manifest(
-                        group.name(),
-                        point,
-                        state.appliedIndex(),
-                        log.startOffset(),
-                        new Manifest.Members(voters, List.of(), List.of(), List.of()),
-                        List.of(new Manifest.StateFile("state", file.length, (int) crc.getValue())),
-                        FeatureLevel.storedIn(state)),
-                file);
-        return CompletableFuture.completedFuture(point.index());
+        crc.update(content);
+        return new Manifest.StateFile(name, content.length, (int) crc.getValue());
+    }
+
+    @Override
+    public List<String> takeDamagedPacks() {
+        List<String> names = List.copyOf(damagedPacks);
+        damagedPacks.clear();
+        return names;
     }
 
     @Override
@@ -109,20 +120,32 @@ public final class SimulatedSnapshots implements Snapshots {
     }
 
     @Override
-    public @Nullable SnapshotLease lease() {
+    public @Nullable Snapshot lease() {
         return newest;
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // snapshots are never compared
-    private record Snapshot(Manifest manifest, byte[] content) implements SnapshotLease {
+    record Snapshot(Manifest manifest, Checkpoint checkpoint, List<String> damagedPacks) implements SnapshotLease {
         @Override
-        public byte[] read(Manifest.StateFile file, long offset, int maxBytes) {
+        public byte[] read(Manifest.StateFile file, long offset, int maxBytes) throws IOException {
+            byte[] content = checkpoint.read(file.name());
+            if (content.length < file.sizeBytes()) {
+                throw new EOFException(file.name() + " has been cut");
+            }
             return Arrays.copyOfRange(content, (int) offset, (int) Math.min(content.length, offset + maxBytes));
         }
 
         @Override
         public boolean verify() {
             return true;
+        }
+
+        @Override
+        public boolean verifyPack(Manifest.StateFile pack) {
+            boolean isIntact = describe(checkpoint, pack.name()).equals(pack);
+            if (!isIntact) {
+                damagedPacks.add(pack.name());
+            }
+            return isIntact;
         }
 
         @Override

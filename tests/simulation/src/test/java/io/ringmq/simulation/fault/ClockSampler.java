@@ -71,7 +71,7 @@ public final class ClockSampler {
             model.leaderChanged(ring.name, nowMs);
             return;
         }
-        if (elected != null && (!elected.resources.hasReserve() || !reachesMajority(ring, elected))) {
+        if (elected != null && (!elected.node.disk.hasReserve() || !reachesMajority(ring, elected))) {
             // What is due waits for space and for a majority, as it would for a leader.
             model.leaderChanged(ring.name, nowMs);
         }

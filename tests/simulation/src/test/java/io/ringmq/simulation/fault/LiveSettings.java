@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 public final class LiveSettings {
     private static final long RETRY_MS = 500;
     private static final String EXPIRY = "groupExpirySec";
+    private static final String DEFAULT_RETENTION = "defaultTopicRetention";
     private static final String AUTO_CREATION = "autoCreateTopicEnable";
 
     /** Whether a run sends to a topic that some ring lacks. */
@@ -53,7 +54,11 @@ public final class LiveSettings {
 
     /** A fault that changes a setting, and changes it back at its end. */
     public static Runnable inject(Simulation simulation, RandomGenerator random) {
-        String name = Simulation.oneOf(LiveKey.names(), random);
+        String name = Simulation.oneOf(
+                LiveKey.names().stream()
+                        .filter(any -> !any.equals(DEFAULT_RETENTION))
+                        .toList(),
+                random);
         // A producer without a route would create a topic where it is missing, with other queues and attributes.
         boolean mayCreate = !simulation.hasFault("recreate-topic") && !simulation.model(PartialTopics.class).exist;
         String value = name.equals(AUTO_CREATION) ? String.valueOf(mayCreate) : Simulation.oneOf(values(name), random);
@@ -73,6 +78,12 @@ public final class LiveSettings {
     public static Runnable expireGroups(Simulation simulation, RandomGenerator random) {
         of(simulation).set(EXPIRY, Simulation.oneOf(List.of("1", "1", "2", "5"), random));
         return () -> {};
+    }
+
+    /** A fault that gives all topics a retention of seconds. */
+    public static Runnable setDefaultRetention(Simulation simulation, RandomGenerator random) {
+        of(simulation).set(DEFAULT_RETENTION, Simulation.oneOf(List.of("2s", "10s", "30s", "5m"), random));
+        return () -> of(simulation).set(DEFAULT_RETENTION, "");
     }
 
     private static List<String> values(String name) {

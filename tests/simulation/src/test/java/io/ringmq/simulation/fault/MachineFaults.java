@@ -120,7 +120,9 @@ public final class MachineFaults {
         cluster.trace.event(lagging + " lags until it needs a copy");
         Runnable heal = separateFromPeers(cluster, lagging);
         return () -> {
-            cluster.rings.forEach(ring -> ring.raft.compact());
+            cluster.nodes.stream()
+                    .filter(node -> !node.equals(lagging))
+                    .forEach(node -> node.replicas.forEach(Replica::truncateLog));
             heal.run();
         };
     }

@@ -46,7 +46,7 @@ public final class Members {
     /** A fault that removes a member, often the leader. At its end, the node is emptied and added again. */
     public static Runnable remove(Simulation simulation, RandomGenerator random) {
         Members operator = start(simulation);
-        operator.removed = choose(Simulation.oneOf(simulation.cluster.rings, random), random);
+        operator.removed = dispensable(Simulation.oneOf(simulation.cluster.rings, random), random);
         simulation.cluster.trace.event("the operator removes " + operator.removed);
         return () -> operator.removed = null;
     }
@@ -58,7 +58,7 @@ public final class Members {
     public static Runnable loseDisk(Simulation simulation, RandomGenerator random) {
         SimulatedRing ring = Simulation.oneOf(simulation.cluster.rings, random);
         if (ring.hasAllVoters()) {
-            Replica replica = choose(ring, random);
+            Replica replica = dispensable(ring, random);
             boolean rejoins = random.nextBoolean();
             simulation.cluster.trace.event(replica + " loses its disk" + (rejoins ? ", and rejoins by itself" : ""));
             ring.raft.setRejoins(replica.peer, rejoins);
@@ -89,6 +89,17 @@ public final class Members {
                                 ? Command.request(RequestCode.RESTART_NODE, new RestartNodeHeader(false))
                                 : Command.request(RequestCode.TRANSFER_LEADER, new TransferLeaderHeader(null, false)));
         return () -> {};
+    }
+
+    /** Chooses a replica whose files are not the last intact ones. */
+    private static Replica dispensable(SimulatedRing ring, RandomGenerator random) {
+        Replica chosen = choose(ring, random);
+        return chosen.equals(ring.intact) ? dispensable(ring, random) : chosen;
+    }
+
+    /** Returns whether the operator is about to remove a replica. */
+    boolean removes(Replica replica) {
+        return replica.equals(removed);
     }
 
     private static Replica choose(SimulatedRing ring, RandomGenerator random) {

@@ -1,50 +1,56 @@
 package io.ringmq.simulation.fault;
 
-import io.ringmq.broker.ring.Ring;
 import io.ringmq.simulation.Fault;
 import io.ringmq.simulation.Simulation;
+import io.ringmq.simulation.cluster.ClusterSettings;
 import io.ringmq.simulation.cluster.Node;
 import io.ringmq.simulation.cluster.Replica;
-import io.ringmq.simulation.cluster.Resources;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
-/** The faults of heaps and disks. Each method is a {@link Fault}. */
+/** The faults of disks. */
 public final class StorageFaults {
-    private static final String FULL = "the disk is full";
+    /** Another program fills the disks of one node, of a majority or of all, to just above one of the watermarks. */
+    public static final Fault FILLING_DISK = new Fault() {
+        @Override
+        public void configure(ClusterSettings settings, RandomGenerator random) {
+            settings.diskBytes = Cleaning.smallDiskBytes(random);
+        }
 
-    /** The time after which a node with a full disk gives up its leaderships. */
-    private static final long TRANSFER_MS = 2_000;
+        @Override
+        public Runnable inject(Simulation simulation, RandomGenerator random) {
+            int percent = Simulation.oneOf(List.of(76, 86, 86, 91, 99), random);
+            boolean greedy = random.nextBoolean();
+            List<Node> nodes = someNodes(simulation, random);
+            simulation.cluster.trace.event("another program " + (greedy ? "keeps" : "fills") + " the disks of " + nodes
+                    + " at " + percent + " %");
+            List<Runnable> ends =
+                    nodes.stream().map(node -> node.disk.fill(percent, greedy)).toList();
+            simulation.cluster.rings.forEach(Cleaning::endSegment);
+            return () -> ends.forEach(Runnable::run);
+        }
+    };
 
     private StorageFaults() {}
 
-    /** Fills the disk of one node, and sometimes of several or all. */
+    /** A fault that leaves less than {@code minFreeDiskBytes}: either enough to deliver what is due, or nothing. */
     public static Runnable fullDisk(Simulation simulation, RandomGenerator random) {
-        List<Node> nodes = simulation.cluster.nodes;
-        Node first = Simulation.oneOf(nodes, random);
-        List<Replica> replicas = nodes.stream()
-                .filter(node -> node.equals(first) || random.nextBoolean())
-                .flatMap(node -> node.replicas.stream())
-                .toList();
-        Resources.Space space = random.nextBoolean() ? Resources.Space.RESERVE : Resources.Space.NONE;
-        simulation.cluster.trace.event("the free space of " + replicas + " is " + space);
-        replicas.forEach(replica -> replica.resources.space = space);
-        var transfer = simulation.cluster.scheduler.after(
-                TRANSFER_MS, () -> forRunning(replicas, ring -> ring.candidacy().withhold(FULL)));
-        return () -> {
-            transfer.cancel();
-            replicas.forEach(replica -> replica.resources.space = Resources.Space.PLENTY);
-            forRunning(replicas, ring -> ring.candidacy().resume(FULL));
-        };
+        List<Node> nodes = someNodes(simulation, random);
+        long freeBytes = random.nextBoolean() ? nodes.get(0).disk.minFreeBytes() * 3 / 4 : 0;
+        simulation.cluster.trace.event("another program leaves " + freeBytes + " bytes on the disks of " + nodes);
+        List<Runnable> ends =
+                nodes.stream().map(node -> node.disk.leave(freeBytes)).toList();
+        return () -> ends.forEach(Runnable::run);
     }
 
-    private static void forRunning(List<Replica> replicas, Consumer<Ring> action) {
-        for (Replica replica : replicas) {
-            Ring running = replica.ring();
-            if (running != null) {
-                action.accept(running);
-            }
-        }
+    /** Returns one node, often that of a leader, or else two or all. */
+    private static List<Node> someNodes(Simulation simulation, RandomGenerator random) {
+        List<Node> nodes = simulation.cluster.nodes;
+        Replica leader = Simulation.oneOf(simulation.cluster.rings, random).leader();
+        int first = leader != null && random.nextBoolean() ? nodes.indexOf(leader.node) : random.nextInt(nodes.size());
+        return IntStream.range(first, first + Simulation.oneOf(List.of(1, 1, 2, 3), random))
+                .mapToObj(number -> nodes.get(number % nodes.size()))
+                .toList();
     }
 }

@@ -54,7 +54,7 @@ public final class AbandonedModel implements Model {
 
     @Override
     public Optional<String> pending() {
-        return queues.copies(topic, text).isEmpty() && !retention.isLost(text)
+        return queues.copies(topic, text).isEmpty() && !retention.isLostFor("nobody", text)
                 ? Optional.of(text + (decided ? " was resumed, but has not appeared" : " has not been set aside"))
                 : Optional.empty();
     }

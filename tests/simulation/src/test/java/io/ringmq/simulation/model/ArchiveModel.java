@@ -62,22 +62,10 @@ public final class ArchiveModel implements Model {
         }
     }
 
-    /** Without an archive, a message also ends with its segment of the log. Its text may be padded there. */
+    /** The {@link LossModel} judges the deletions before a message's time. Its text may be padded there. */
     private boolean mayBeGone(long offset, Stored message, long nowMs) {
-        return nowMs - message.sentMs + clockErrorMs(message.sentMs, nowMs) >= keptMs
-                || (keptMs != ARCHIVED
-                        && retention.textsAt(queue, offset).stream()
-                                .map(String::strip)
-                                .anyMatch(message.text::equals));
-    }
-
-    /** Returns how much older a message can appear. A fast clock counts only once it can have lasted for the retention. */
-    private long clockErrorMs(long sentMs, long nowMs) {
-        boolean mayBeBelieved = keptMs < nowMs && clocks.spreadMs(0, nowMs - keptMs) > 0;
-        long spreadMs = clocks.spreadMs(sentMs, nowMs);
-        return mayBeBelieved
-                ? spreadMs
-                : Math.min(spreadMs, clocks.behindMs(sentMs, nowMs) + clocks.maxJumpMs(queue.ring()));
+        return clocks.mayAppearAsOld(queue.ring(), message.sentMs, keptMs, nowMs)
+                || retention.textsAt(queue, offset).stream().map(String::strip).anyMatch(message.text::equals);
     }
 
     /** Records the offset of a message in a response, and the offset from which that response was to continue. */

@@ -158,6 +158,6 @@ class ClientModelsTest {
         timers.begin("T", "before", TimerModel.Kind.DELAY, 20, 100, true).sendEnded(true, 25);
         timers.begin("T", "after", TimerModel.Kind.DELAY, 21, 100, true).sendEnded(true, 25);
         queues.deleted(DELETION);
-        assertOnly("after has not been delivered", timers.missing(queues, retention, 1_000));
+        assertOnly("after has not been delivered", timers.missing(queues, 1_000));
     }
 }

@@ -78,6 +78,14 @@ public final class ClockModel {
         return leftMs > 0 && leftMs > maxJumpMs(ring, fromMs, nowMs);
     }
 
+    /** Returns whether a message may appear to have outlasted a retention. A fast clock counts only once it can have lasted as long. */
+    public boolean mayAppearAsOld(String ring, long sentMs, long retentionMs, long nowMs) {
+        boolean mayBeBelieved = retentionMs < nowMs && spreadMs(0, nowMs - retentionMs) > 0;
+        long spreadMs = spreadMs(sentMs, nowMs);
+        long errorMs = mayBeBelieved ? spreadMs : Math.min(spreadMs, behindMs(sentMs, nowMs) + maxJumpMs(ring));
+        return nowMs - sentMs + errorMs >= retentionMs;
+    }
+
     /** Returns the largest difference between the errors of any two readings of wall clocks in an interval. */
     public long spreadMs(long fromMs, long toMs) {
         Collection<Errors> errors = during(fromMs, toMs);

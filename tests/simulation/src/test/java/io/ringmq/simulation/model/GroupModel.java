@@ -133,7 +133,7 @@ public final class GroupModel implements Restores.Listener {
         }
 
         /** Returns whether retention may have kept a message from the group. A reset undoes the group's progress. */
-        private boolean mayMiss(QueueModel.Queue queue, String text, RetentionModel retention) {
+        boolean mayMiss(QueueModel.Queue queue, String text, RetentionModel retention) {
             return retention.isLostFor(name, text)
                     || (retention.isLost(text) && resets.stream().anyMatch(reset -> reset.queue.equals(queue)));
         }

@@ -123,7 +123,11 @@ public final class LiteHistory implements Model {
 
     /** Returns whether retention has taken a message, or its lite topic may have expired by a time. */
     boolean mayBeGone(String ring, String text, long byMs) {
-        return context.retention().isLost(text) || (expirationMs > 0 && earliestExpiryMs(ring, send(text)) <= byMs);
+        return context.retention().isLost(text) || mayHaveExpired(ring, text, byMs);
+    }
+
+    boolean mayHaveExpired(String ring, String text, long byMs) {
+        return expirationMs > 0 && earliestExpiryMs(ring, send(text)) <= byMs;
     }
 
     private long earliestExpiryMs(String ring, Send first) {

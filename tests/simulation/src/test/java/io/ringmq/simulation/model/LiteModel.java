@@ -400,7 +400,18 @@ public final class LiteModel implements Model {
         long sinceMs = moves.dueSinceMs(message);
         return !isSettled(message, sinceMs, history.nowMs())
                 && !moves.mayStaySkipped(message, sinceMs)
-                && !history.mayBeGone(message.queue().ring(), message.text(), history.nowMs());
+                && !mayMiss(message, history.nowMs());
+    }
+
+    /** A message that was deleted after the group had finished it is missed only if a request has moved the group back. */
+    private boolean mayMiss(Stored message, long byMs) {
+        String ring = message.queue().ring();
+        LiteHistory.Send send = history.send(message.text());
+        RetentionModel retention = history.context.retention();
+        return retention.isLostFor(group, send.text())
+                || history.mayHaveExpired(ring, send.text(), byMs)
+                || (retention.isLost(send.text())
+                        && moves.mayHaveMoved(ring, send.name(), send.request().beganMs, byMs));
     }
 
     /** Returns whether a delivery in an interval may have been acknowledged in it, or has become a dead letter. */
@@ -443,6 +454,6 @@ public final class LiteModel implements Model {
                 && !isSettled(message, sentMs, batch.receivedMs)
                 && !moves.mayHaveSkipped(message, sentMs, batch.receivedMs)
                 && !history.isUncertain(batch.first.ring, message.text(), batch.receivedMs)
-                && !history.mayBeGone(batch.first.ring, message.text(), batch.receivedMs);
+                && !mayMiss(message, batch.receivedMs);
     }
 }

@@ -69,7 +69,7 @@ final class LiteRecount {
         return StandardCharsets.US_ASCII.decode(in).toString();
     }
 
-    private static long varint(ByteBuffer in) {
+    static long varint(ByteBuffer in) {
         long zigzag = 0;
         for (int shift = 0, next = -1; next < 0; shift += 7) {
             next = in.get();
@@ -78,7 +78,7 @@ final class LiteRecount {
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 
-    private static List<Long> varints(ByteBuffer in) {
+    static List<Long> varints(ByteBuffer in) {
         return LongStream.range(0, varint(in)).mapToObj(any -> varint(in)).toList();
     }
 

@@ -339,7 +339,7 @@ public final class ReceiveModel implements Model {
         forbidden.add(new Finding(
                 text,
                 () -> isExcused(handle, nowMs)
-                        || context.retention.isLost(handle.delivery.text)
+                        || group.mayMiss(handle.delivery.queue, handle.delivery.text, context.retention)
                         || context.clocks.maxJumpMs(handle.delivery.queue.ring(), handle.receive.beganMs, nowMs)
                                 >= leftMs));
     }
@@ -381,8 +381,8 @@ public final class ReceiveModel implements Model {
     private boolean mayBeSkipped(Position position, long atMs) {
         return queues.messages(group.topic).stream()
                 .filter(stored -> stored.queue().equals(position.queue) && stored.offset() == position.offset)
-                .anyMatch(stored ->
-                        context.retention.isLost(stored.text()) || isExcused(stored.text(), position.queue, atMs));
+                .anyMatch(stored -> group.mayMiss(position.queue, stored.text(), context.retention)
+                        || isExcused(stored.text(), position.queue, atMs));
     }
 
     private List<QueueModel.Stored> deadLetters(String text) {

@@ -108,7 +108,7 @@ public final class Recount {
             add(budget, topic.attributes().containsKey("ringmq.retention") ? 256 + 32L * reserved : 0);
             // A queue that has had messages is charged with its slot, even if the topic has lost it.
             int used = usedQueues.getOrDefault(topic.id(), 0);
-            allow(budget, used == 0 ? 0 : Math.max(0, 92L * used + 4 - 88L * reserved));
+            allow(budget, used == 0 ? 0 : Math.max(0, 108L * used + 4 - 104L * reserved));
         });
         for (Entry group : state.of("GROUPS")) {
             String retry = RETRY + group.name();
@@ -132,7 +132,7 @@ public final class Recount {
     }
 
     private static long topicBytes(String name, int queues) {
-        return 320 + 2L * name.length() + 88L * queues;
+        return 328 + 2L * name.length() + 104L * queues;
     }
 
     private void countOffsets() {

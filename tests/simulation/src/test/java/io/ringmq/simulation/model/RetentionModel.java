@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that retention has deleted: docs/retention.md. Each replica deletes on its own. A message is lost once a
- * replica that lacks it leads, and only for the groups that had not finished it when it was deleted.
+ * The messages that rings have deleted, which the {@link LossModel} has judged. A group may miss one only if the ring did not have it as
+ * finished by that group. The ring has then recorded the loss, or did not know the group.
  */
 public final class RetentionModel {
     /**
-     * A message that a replica has deleted from its log.
+     * A deleted message.
      *
      * @param topicId what tells the topic from a recreated one
      */
@@ -27,9 +27,9 @@ public final class RetentionModel {
      *
      * @param owner the only group that would have received this copy, which is a retry; null if all would
      * @param finished the groups whose progress had passed it
-     * @param delayed whether it was waiting at a delay level, and forced cleaning has deleted it
+     *
      */
-    public record Loss(String text, @Nullable String owner, Set<String> finished, boolean delayed) {
+    public record Loss(String text, @Nullable String owner, Set<String> finished) {
         private boolean affects(String group) {
             return (owner == null || owner.equals(group)) && !finished.contains(group);
         }
@@ -40,9 +40,8 @@ public final class RetentionModel {
     private final Map<Position, Set<String>> texts = new HashMap<>();
     private final List<Consumer<Deleted>> listeners = new ArrayList<>();
     private final Map<String, List<Loss>> losses = new HashMap<>();
-    private final Map<String, Long> deletedBelow = new HashMap<>();
 
-    /** Adds a listener for each deletion on each replica. Those of a replica's queue come in the order of offsets. */
+    /** Adds a listener for each deletion. Those of a queue come in the order of offsets, and below feature level 6 from each replica. */
     public void onDeletion(Consumer<Deleted> listener) {
         listeners.add(listener);
     }
@@ -58,17 +57,7 @@ public final class RetentionModel {
         return texts.getOrDefault(new Position(queue, offset), Set.of());
     }
 
-    /** Records the physical offset at which the log of a replica begins. */
-    public void logBeginsAt(String ring, long physicalOffset) {
-        deletedBelow.merge(ring, physicalOffset, Math::max);
-    }
-
-    /** Returns the physical offset from which no replica of a ring has deleted anything. */
-    public long deletedBelow(String ring) {
-        return deletedBelow.getOrDefault(ring, 0L);
-    }
-
-    /** Records that a replica that lacks a message has led, or that a restore may have taken a retry. */
+    /** Records that a message is deleted, or that a restore may have taken a retry. */
     public void lost(Loss loss) {
         losses.computeIfAbsent(loss.text, absent -> new ArrayList<>()).add(loss);
     }
@@ -81,11 +70,6 @@ public final class RetentionModel {
     /** Returns whether a message was lost for consumers whose progress the ring does not have, or has moved back. */
     public boolean isLost(String text) {
         return !of(text).isEmpty();
-    }
-
-    /** Returns whether forced cleaning has deleted a message that was waiting at a delay level. */
-    public boolean isLostWhileDelayed(String text) {
-        return of(text).stream().anyMatch(Loss::delayed);
     }
 
     private List<Loss> of(String text) {

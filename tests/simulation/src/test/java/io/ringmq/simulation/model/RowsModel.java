@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
 /** Keys of a compacted topic that get one value each. It outlasts retention, and a tombstone goes in the end. */
 public final class RowsModel implements Model {
     private final String ring;
-    private final RetentionModel retention;
+
     private final Restores restores;
     private final IntSupplier oldTombstones;
 
@@ -26,9 +26,9 @@ public final class RowsModel implements Model {
      *
      * @param oldTombstones counts the tombstones that the leader keeps although they have left its log
      */
-    public RowsModel(String ring, RetentionModel retention, Restores restores, IntSupplier oldTombstones) {
+    public RowsModel(String ring, Restores restores, IntSupplier oldTombstones) {
         this.ring = ring;
-        this.retention = retention;
+
         this.restores = restores;
         this.oldTombstones = oldTombstones;
     }
@@ -55,7 +55,7 @@ public final class RowsModel implements Model {
     @Override
     public Optional<String> pending() {
         return owed.entrySet().stream()
-                .filter(sent -> !found.contains(sent.getKey()) && !retention.isLostWhileDelayed(sent.getKey()))
+                .filter(sent -> !found.contains(sent.getKey()))
                 .filter(sent -> !restores.mayHaveLost(ring, sent.getValue().beganMs, sent.getValue().endedMs))
                 .findFirst()
                 .map(sent -> "the compacted topic lacks " + sent.getKey().strip())

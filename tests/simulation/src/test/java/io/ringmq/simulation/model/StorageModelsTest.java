@@ -32,25 +32,24 @@ class StorageModelsTest {
 
     @Test
     void retentionExcusesOnlyTheGroupsThatHadNotFinishedAMessage() {
-        retention.lost(new Loss("message", null, Set.of("ahead"), false));
-        retention.lost(new Loss("retry", "owner", Set.of(), false));
+        retention.lost(new Loss("message", null, Set.of("ahead")));
+        retention.lost(new Loss("retry", "owner", Set.of()));
 
         assertTrue(retention.isLostFor("behind", "message"));
         assertFalse(retention.isLostFor("ahead", "message"));
         assertTrue(retention.isLostFor("owner", "retry"));
         assertFalse(retention.isLostFor("other", "retry"));
-        assertFalse(retention.isLostWhileDelayed("message"));
     }
 
     @Test
-    void onlyForcedCleaningOfADelayLevelLosesARow() {
+    void aRowMustBeFoundAndATombstoneMustGo() {
         AtomicInteger oldTombstones = new AtomicInteger(1);
-        RowsModel rows = new RowsModel("ring", retention, new Restores(), oldTombstones::get);
+        RowsModel rows = new RowsModel("ring", new Restores(), oldTombstones::get);
         rows.acknowledged("value", 0, 1);
-        retention.lost(new Loss("value", null, Set.of(), false));
+
         assertEquals(Optional.of("the compacted topic lacks value"), rows.pending());
 
-        retention.lost(new Loss("value", null, Set.of(), true));
+        rows.found("value");
         assertEquals(Optional.of("the ring keeps tombstones beyond their time"), rows.pending());
         oldTombstones.set(0);
         assertEquals(Optional.empty(), rows.pending());

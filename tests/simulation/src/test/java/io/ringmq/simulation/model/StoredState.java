@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 public final class StoredState {
     /** The keys of META that may outlast the topics and groups of clients: counters, users, and what limits.md says is remembered. */
     private static final Pattern LASTING = Pattern.compile(
-            "(?s)nextTopicId|topicVersion|featureLevel|leaderAddress|changedSettings|ringAge|ringTime|incarnation|origin"
+            "(?s)nextTopicId|topicVersion|featureLevel|datedFrom|packedFrom|leaderAddress|changedSettings|ringAge|ringTime|incarnation|origin"
                     + "|lastEpoch|restoredAt|lastRestore|locks|timers|timerTotals|sentBound|lastProducer|producerBytes|expired.*"
                     + "|(user|ends|groupOrigin|groupEpochs|topicEpochs|lastVersions|formerConsumers|retryFence)/.*");
 
@@ -118,7 +118,7 @@ public final class StoredState {
         }
         find(
                 "ARCHIVE",
-                entry -> "TQB".indexOf(entry.keyBytes[0]) >= 0
+                entry -> "TQBSW".indexOf(entry.keyBytes[0]) >= 0
                         && !topicIds.contains(entry.key().getInt(1)),
                 found);
         find("OFFSETS", entry -> !hasTopicAfterGroup(entry.key()), found);
@@ -162,6 +162,8 @@ public final class StoredState {
         // The id of the next batch of a lite topic is a counter.
         find("POPS", entry -> entry.keyBytes[0] != 'V', found);
         find("TRANSACTIONS", entry -> entry.keyBytes[0] != 'N' && entry.keyBytes[0] != 'E', found);
+        // The readers of topics, and the losses.
+        find("ARCHIVE", entry -> "NL".indexOf(entry.keyBytes[0]) >= 0, found);
         find("META", entry -> !LASTING.matcher(entry.name()).matches(), found);
         return found;
     }

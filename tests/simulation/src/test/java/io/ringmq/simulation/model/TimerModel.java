@@ -156,12 +156,12 @@ public final class TimerModel implements Restores.Listener {
      *
      * @param healthyMs the time since which there has been no fault
      */
-    public List<String> late(QueueModel queues, RetentionModel retention, long healthyMs, long nowMs) {
+    public List<String> late(QueueModel queues, long healthyMs, long nowMs) {
         List<String> found = new ArrayList<>();
         messages.forEach((text, timed) -> {
             long fromMs = Math.max(healthyMs, timed.acknowledgedMs);
             long dueMs = timed.kind == Kind.ABSOLUTE ? Math.max(fromMs, timed.dueMs()) : fromMs + timed.delayMs;
-            if (isOwed(text, timed, queues, retention) && nowMs > dueMs + LATE_MS) {
+            if (isOwed(text, timed, queues) && nowMs > dueMs + LATE_MS) {
                 found.add(text + " with " + timed.kind + " is more than " + LATE_MS + " ms late");
             }
         });
@@ -169,12 +169,12 @@ public final class TimerModel implements Restores.Listener {
     }
 
     /** Describes the messages that must still come, and those that must not come but whose time has not passed. */
-    public List<String> missing(QueueModel queues, RetentionModel retention, long nowMs) {
+    public List<String> missing(QueueModel queues, long nowMs) {
         List<String> found = new ArrayList<>();
         messages.forEach((text, timed) -> {
             if (timed.inFlight > 0) {
                 found.add("a request for " + text + " is in flight");
-            } else if (isOwed(text, timed, queues, retention) || (timed.recalled && nowMs < timed.dueMs() + LATE_MS)) {
+            } else if (isOwed(text, timed, queues) || (timed.recalled && nowMs < timed.dueMs() + LATE_MS)) {
                 found.add(text + " has not been delivered");
             }
         });
@@ -198,12 +198,11 @@ public final class TimerModel implements Restores.Listener {
         }
     }
 
-    private static boolean isOwed(String text, Timed timed, QueueModel queues, RetentionModel retention) {
+    private static boolean isOwed(String text, Timed timed, QueueModel queues) {
         return timed.acknowledgedMs >= 0
                 && timed.inFlight == 0
                 && !timed.maybeRecalled
                 && !timed.maybeLost
-                && !(timed.kind == Kind.DELAY_LEVEL && retention.isLostWhileDelayed(text))
                 && !queues.mayBeDeleted(timed.topic, timed.sentMs)
                 && queues.copies(timed.topic, text).isEmpty();
     }

@@ -63,9 +63,7 @@ public final class Clients {
                 result.thenRun(() -> endedMs.set(scheduler.millis()));
                 simulation.model(Restores.class).onRestore(restore -> {
                     if (isInRing(simulation, address, restore.ring()) && restore.mayHaveLost(beganMs, endedMs.get())) {
-                        simulation
-                                .model(RetentionModel.class)
-                                .lost(new RetentionModel.Loss(text, group, Set.of(), false));
+                        simulation.model(RetentionModel.class).lost(new RetentionModel.Loss(text, group, Set.of()));
                     }
                 });
             }

@@ -15,6 +15,7 @@ import io.ringmq.simulation.model.LimitsModel;
 import io.ringmq.simulation.model.OrderModel;
 import io.ringmq.simulation.model.QueueModel;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -40,6 +41,7 @@ public final class KeyedSends implements Workload {
     private final OrderModel model;
     private final Producer producer;
     private int sent;
+    private int maxFillerBytes;
 
     public KeyedSends(Simulation simulation, RandomGenerator random) {
         this(simulation, "keyed-sends", random.nextBoolean() ? Retries.PLAIN : Retries.IDEMPOTENT, true, random);
@@ -103,6 +105,17 @@ public final class KeyedSends implements Workload {
         }
     }
 
+    /** Makes the next messages larger by up to some bytes, with a property that compresses badly. */
+    void enlarge(int maxBytes) {
+        maxFillerBytes = maxBytes;
+    }
+
+    private String filler(RandomGenerator random) {
+        byte[] bytes = new byte[1 + random.nextInt(maxFillerBytes) * 3 / 4];
+        random.nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
     /** Returns whether the topic has the type PRIORITY. */
     boolean isPrioritized() {
         return prioritized;
@@ -130,6 +143,7 @@ public final class KeyedSends implements Workload {
         String text = topic + "-" + ++sent;
         String key = prioritized || random.nextInt(4) == 0 ? null : "key-" + random.nextInt(5);
         Message message = Message.of(topic, text);
+        message = maxFillerBytes == 0 ? message : message.withProperty("filler", filler(random));
         OrderModel.Send send = model.begin(topic, text, key, once);
         if (retries == Retries.DEDUPLICATED) {
             excuseLateRetries(simulation, send);

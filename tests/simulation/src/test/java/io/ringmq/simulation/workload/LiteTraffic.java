@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  * After the faults, when no group has a backlog, each lite topic gets messages that must arrive at once.
  */
 public final class LiteTraffic implements Workload {
-    static final String TOPIC = "lite";
+    public static final String TOPIC = "lite";
 
     /** Only these lite topics are reset singly and get start options, so that nothing excuses a fault in the others. */
     static final List<String> MOVED = List.of("m", "m-2");

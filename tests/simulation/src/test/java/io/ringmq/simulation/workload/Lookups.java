@@ -72,7 +72,7 @@ public final class Lookups implements Workload {
     private final RandomGenerator random;
     private final List<Sent> acknowledged = new ArrayList<>();
 
-    /** The messages that some replica has deleted. Behind one address, a follower lets the leader answer. */
+    /** The messages that the ring or some replica has deleted. Behind one address, a follower lets the leader answer. */
     private final Set<String> deleted = new HashSet<>();
 
     private int sent;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Moves an ordered topic with {@code ringmq cluster spread}, which is killed now and then, and may get other rings. */
 public final class Moves implements Workload {
     /** The faults that may delete messages or the progress of a group. */
-    private static final List<String> LOSING = List.of("group-expiry", "live-settings", "restore", "retention");
+    private static final List<String> LOSING = List.of(
+            "default-retention", "filling-disk", "group-expiry", "live-settings", "purge", "restore", "retention");
 
     /** The faults that may give a producer a partial route, or keep it from the nameserver. */
     private static final List<String> REROUTING =

@@ -27,38 +27,60 @@ import java.util.stream.Stream;
  * behind. Once the group has progress, the consumer asks to start at the end, which must skip nothing.
  */
 public final class ReturningGroup implements Workload {
-    private static final String TOPIC = "returning";
+
     private static final long POLL_EVERY_MS = 400;
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final RandomGenerator random;
-    private final KeyedSends sends;
+    private final int maxAbsenceMs;
     private final GroupModel.Group group;
     private final boolean pops;
     private final Set<SimulatedRing> withProgress = new HashSet<>();
     private final Set<String> failedOnce = new HashSet<>();
     private boolean followsDeadLetters;
 
-    public ReturningGroup(Simulation simulation, RandomGenerator random) {
+    /** Creates a group whose consumer comes after a delay, and at the latest when the faults end. */
+    ReturningGroup(
+            Simulation simulation, String name, String topic, long delayMs, int maxAbsenceMs, RandomGenerator random) {
         this.simulation = simulation;
         this.random = random;
+        this.maxAbsenceMs = maxAbsenceMs;
         cluster = simulation.cluster;
-        sends = new KeyedSends(simulation, TOPIC, KeyedSends.Retries.IDEMPOTENT, random);
-        group = simulation.model(GroupModel.class).add(TOPIC + "-group", TOPIC);
+        group = simulation.model(GroupModel.class).add(name, topic);
         pops = random.nextBoolean();
-        cluster.scheduler.execute(this::visit);
+        visitAfter(delayMs);
+    }
+
+    /** Starts such a group on a topic of its own. */
+    public static Workload start(Simulation simulation, RandomGenerator random) {
+        KeyedSends sends = new KeyedSends(simulation, "returning", KeyedSends.Retries.IDEMPOTENT, random);
+        ReturningGroup group = new ReturningGroup(simulation, "returning-group", "returning", 0, 10_000, random);
+        return unused -> {
+            if (random.nextInt(4) == 0) {
+                sends.send(random);
+            }
+            group.step(random);
+        };
+    }
+
+    private void visitAfter(long delayMs) {
+        long stepMs = Math.min(delayMs, POLL_EVERY_MS);
+        cluster.scheduler.after(stepMs, () -> {
+            if (stepMs == delayMs || simulation.quietSinceMs().isPresent()) {
+                visit();
+            } else {
+                visitAfter(delayMs - stepMs);
+            }
+        });
     }
 
     @Override
     public void step(RandomGenerator unused) {
-        if (random.nextInt(4) == 0) {
-            sends.send(random);
-        }
         for (SimulatedRing ring : cluster.rings) {
             Replica leader = ring.leader();
             Ring running = leader == null ? null : leader.ring();
-            if (running != null && running.view().hasProgress(group.name, TOPIC)) {
+            if (running != null && running.view().hasProgress(group.name, group.topic)) {
                 withProgress.add(ring);
             }
         }
@@ -91,7 +113,7 @@ public final class ReturningGroup implements Workload {
             } else {
                 cluster.trace.event("the consumer of " + group.name + " leaves");
                 close.run();
-                cluster.scheduler.after(random.nextInt(1_000, 10_000), this::visit);
+                visitAfter(random.nextInt(1_000, maxAbsenceMs));
             }
         });
     }
@@ -115,7 +137,7 @@ public final class ReturningGroup implements Workload {
                 .runtime(Clients.ofPushConsumer(simulation, "consumer-0", group.name))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .group(group.name)
-                .subscribe(TOPIC, "*")
+                .subscribe(group.topic, "*")
                 .startAt(start)
                 .listener(message -> consume(message) ? ConsumeOutcome.CONSUMED : ConsumeOutcome.RETRY_LATER)
                 .start();
@@ -126,7 +148,7 @@ public final class ReturningGroup implements Workload {
                 .runtime(cluster.sdk("consumer-0"))
                 .nameservers(SimulatedCluster.NAMESERVER)
                 .group(group.name)
-                .subscribe(TOPIC, "*")
+                .subscribe(group.topic, "*")
                 .startAt(start)
                 .timeout(Duration.ofSeconds(1))
                 .open();

@@ -22,7 +22,6 @@ import io.ringmq.simulation.fault.LiveSettings;
 import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.QueueModel;
 import io.ringmq.simulation.model.Restores;
-import io.ringmq.simulation.model.RetentionModel;
 import io.ringmq.simulation.model.RowsModel;
 import io.ringmq.simulation.model.TransactionModel;
 import java.time.Duration;
@@ -54,11 +53,8 @@ public final class WaitingRows implements Workload {
         simulation.model(LiveSettings.PartialTopics.class).exist = true;
         model = simulation
                 .model(Models.class)
-                .add(new RowsModel(
-                        ring.name,
-                        simulation.model(RetentionModel.class),
-                        simulation.model(Restores.class),
-                        this::oldTombstones));
+                .add(new RowsModel(ring.name, simulation.model(Restores.class), this::oldTombstones));
+
         try (Admin admin = Admin.builder()
                 .runtime(cluster.sdk("operator"))
                 .nameservers(SimulatedCluster.NAMESERVER)
