@@ -242,7 +242,7 @@ public final class BrokerProcess implements AutoCloseable {
         data.expectRings(rings);
         DroppedRings.check(config.node(), rings);
         data.checkForRestore(rings);
-        NodeReserve.loadLibraries(config.node().dataDir(), data.reserve());
+        NodeReserve.loadZstandard(data.reserve());
         memory.log();
         return data;
     }

@@ -2,14 +2,11 @@ package io.ringmq.broker.main;
 
 import com.github.luben.zstd.util.Native;
 import io.ringmq.broker.time.Timer;
-import io.ringmq.store.disk.DiskFullException;
 import io.ringmq.store.disk.DiskReserve;
 import io.ringmq.store.disk.NioDisk;
 import io.ringmq.store.disk.SpaceWait;
-import io.ringmq.store.state.RocksLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +18,8 @@ final class NodeReserve {
     private static final long MAX_BYTES = 128 << 20;
     private static final long REFILL_INTERVAL_MS = 100;
 
-    /** The size of the unpacked native libraries. */
-    private static final long LIBRARY_BYTES = 20 << 20;
+    /** The size of the native library of Zstandard. */
+    private static final long LIBRARY_BYTES = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeReserve.class);
 
@@ -45,27 +42,16 @@ final class NodeReserve {
         return new RingSpace(reserve, wait::pause, NodeReserve::nowMs);
     }
 
-    /** Loads the native libraries now if they are unpacked on the disk of the data, which may be full or become so. */
-    static void loadLibraries(Path dataDir, DiskReserve reserve) throws IOException {
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        if (Files.isDirectory(temporary) && Files.getFileStore(temporary).equals(Files.getFileStore(dataDir))) {
-            boolean unused = spaceOf(reserve, new SpaceWait()).whenRoom(LIBRARY_BYTES, () -> {
-                RocksLibrary.load();
-                return loadZstandard();
-            });
-        }
-    }
-
-    private static boolean loadZstandard() throws IOException {
+    /**
+     * Loads Zstandard now, with room from the reserve. It is unpacked in the temporary directory, which is often on the
+     * disk of the data, and its classes are unusable for good if their first use finds that full.
+     */
+    static void loadZstandard(DiskReserve reserve) {
+        boolean unused = reserve.makeRoom(LIBRARY_BYTES + RingSpace.SLACK_BYTES);
         try {
             Native.load();
-            return true;
         } catch (LinkageError e) {
-            if (DiskFullException.isCauseOf(e)) {
-                throw new IOException(e.getMessage(), e);
-            }
-            LOG.debug("Zstandard cannot be loaded; whatever needs it reports that", e);
-            return false;
+            LOG.warn("Zstandard cannot be loaded yet; its first use tries again: {}", e.getMessage());
         }
     }
 

@@ -108,7 +108,7 @@ final class RingHosting {
                             endpoint.groupName(), raftFiles, applier, snapshotOptions(snapshots, storage, installing)));
             resources.add(ring);
 
-            ring.onLevel(data::recordLevel);
+            ring.onLevel(level -> onLevel(level, storage, executor));
             Founders.of(config.node())
                     .check(endpoint.name(), ring.group().membership().voters());
             resources.add(services.maintenance().follow(ring.candidacy()));
@@ -139,6 +139,11 @@ final class RingHosting {
             resources.close();
             throw e;
         }
+    }
+
+    private void onLevel(int level, RingStorage storage, DutyPool executor) {
+        data.recordLevel(level);
+        executor.execute(() -> storage.createFamilies(level));
     }
 
     private void disconnectWhenUnready(RingEndpoint endpoint, Ring ring, RemotingServer server, Closer resources) {

@@ -54,7 +54,8 @@ final class RingSpace implements StateSpace {
      * to the state. On a full disk this method therefore first frees a little, and waits a second to see whether
      * another program takes it.
      */
-    boolean admitsFlush(long bytes) {
+    @Override
+    public boolean admitsFlush(long bytes) {
         long neededBytes = bytes + SLACK_BYTES;
         long freeBytes = reserve.freeBytes();
         if (freeBytes >= neededBytes) {

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /** The state store of one ring, which is never durable ahead of the ring's log. */
 final class RingStorage implements ReplicaState, AutoCloseable {
+    private static final long ROOMY_BYTES = 16 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(RingStorage.class);
 
     private final Path directory;
@@ -181,6 +182,16 @@ final class RingStorage implements ReplicaState, AutoCloseable {
         }
     }
 
+    /**
+     * Creates the remaining families while the disk has room, if the ring's level allows them all. Retention would
+     * otherwise create one just when the disk is full.
+     */
+    void createFamilies(int level) {
+        if (level >= FeatureLevel.LEVEL_6 && directory.toFile().getUsableSpace() >= ROOMY_BYTES) {
+            store.createAllFamilies();
+        }
+    }
+
     /** Returns the size of RocksDB's list of files, which a checkpoint copies. */
     private long manifestBytes() {
         File[] files = directory.toFile().listFiles((parent, name) -> name.startsWith("MANIFEST-"));
@@ -193,6 +204,7 @@ final class RingStorage implements ReplicaState, AutoCloseable {
     }
 
     private void flushAndReclaim() {
+        createFamilies(featureLevel());
         long applied = store.appliedIndex();
         if (applied > flushedIndex) {
             store.flush();

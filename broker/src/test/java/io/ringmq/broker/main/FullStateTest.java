@@ -66,6 +66,11 @@ class FullStateTest {
             }
 
             @Override
+            public boolean admitsFlush(long bytes) {
+                return !takesFreed && space.admitsFlush(bytes);
+            }
+
+            @Override
             public boolean awaitRetry() {
                 takesFreed = false;
                 return space.awaitRetry();
@@ -135,6 +140,24 @@ class FullStateTest {
         }
         write(Family.POPS, 1);
         assertDurable(Family.POPS);
+    }
+
+    @Test
+    void aNewFamilyWaitsWhileAnotherProgramTakesItsRoom() {
+        disk.fill();
+        takesFreed = true;
+        write(Family.ARCHIVE, 1);
+        assertTrue(reserve.hasWaitingWrites());
+        assertDurable(Family.ARCHIVE);
+    }
+
+    @Test
+    void familiesThatWereCreatedAheadNeedNoRoom() {
+        store.createAllFamilies();
+        disk.fill();
+        takesFreed = true;
+        write(Family.ARCHIVE, 1);
+        assertFalse(reserve.hasWaitingWrites());
     }
 
     @Test

@@ -443,12 +443,20 @@ final class RocksInstance implements AutoCloseable {
     /** Returns the handle of a family that is about to be written to, creating the family if necessary. */
     ColumnFamilyHandle handleForWrite(Family family) throws RocksDBException {
         ColumnFamilyHandle handle = byFamily.get(family);
-        return handle == null ? createFamily(family) : handle;
+        if (handle != null) {
+            return handle;
+        }
+        // A creation that lacks space leaves the family without a handle until the next opening.
+        while (!space.admitsFlush(0)) {
+            if (!space.awaitRetry()) {
+                throw new StateStoreException("cannot create the family " + family + ": " + DiskFullException.NO_SPACE);
+            }
+        }
+        return createFamily(family);
     }
 
     private synchronized ColumnFamilyHandle createFamily(Family family) throws RocksDBException {
         if (!has(family)) {
-            space.makeRoom(0);
             ColumnFamilyHandle handle = db.createColumnFamily(descriptors.apply(family));
             handles.add(handle);
             sizeMemtables(handle);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
@@ -13,9 +12,7 @@ import org.rocksdb.RocksDB;
  * Loads RocksDB's native library. RocksDB's own loader leaves a copy of about 17 MB in the temporary directory whenever
  * a process is killed. This class deletes the copy as soon as it is loaded, and the process keeps it mapped.
  */
-public final class RocksLibrary {
-    private static final AtomicBoolean LOADED = new AtomicBoolean();
-
+final class RocksLibrary {
     private RocksLibrary() {}
 
     /**
@@ -24,10 +21,7 @@ public final class RocksLibrary {
      *
      * @throws StateStoreException if the library cannot be written to the process's temporary directory
      */
-    public static synchronized void load() {
-        if (LOADED.get()) {
-            return;
-        }
+    static synchronized void load() {
         try {
             Path copy = Files.createTempDirectory("rocksdb-");
             try {
@@ -40,7 +34,6 @@ public final class RocksLibrary {
                     "RocksDB's native library cannot be unpacked in the temporary directory (java.io.tmpdir)", e);
         }
         RocksDB.loadLibrary();
-        LOADED.set(true);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -246,6 +246,13 @@ public final class RocksStateStore implements StateStore {
         }
     }
 
+    /** Creates the families that do not exist yet, so that their first writes need no disk space. */
+    public void createAllFamilies() {
+        for (Family family : Family.values()) {
+            var unused = call("create a family of", () -> rocks.handleForWrite(family));
+        }
+    }
+
     /** Returns the most disk space that a flush needs, including the compactions that cannot be put off beyond it. */
     public long flushBytes() {
         return Objects.requireNonNull(call("measure", rocks::flushBytes));

@@ -8,6 +8,11 @@ public interface StateSpace {
         public void makeRoom(long bytes) {}
 
         @Override
+        public boolean admitsFlush(long bytes) {
+            return true;
+        }
+
+        @Override
         public boolean awaitRetry() {
             return false;
         }
@@ -16,9 +21,12 @@ public interface StateSpace {
     /** Frees space, if it can, because RocksDB is about to write up to this many bytes of data. Must not throw. */
     void makeRoom(long bytes);
 
+    /** Makes room for work that can be put off but must not fail, and returns whether to begin it. May pause. */
+    boolean admitsFlush(long bytes);
+
     /**
-     * Pauses after a write was rejected because a flush has found the disk full. RocksDB repeats that flush every five
-     * seconds, and then accepts writes again.
+     * Pauses because a write lacks space. If a flush has found the disk full, RocksDB repeats it every five seconds,
+     * and then accepts writes again.
      *
      * @return whether to repeat the write
      */

@@ -77,6 +77,8 @@ class FilledDiskIT {
                     await.pause(Duration.ofMillis(200));
                 }
             });
+            // Retention notices the full disk, and writes its first records.
+            assertFalse(await.holds(Duration.ofSeconds(15), () -> node.process().isEmpty()));
             for (int run = 0; run < 4; run++) {
                 assertConsumedAndCommitted(shell, "group" + run);
                 node.kill();
