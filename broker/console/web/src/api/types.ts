@@ -41,13 +41,15 @@ export type Overview = {
   ownOnly: boolean;
   laggards: GroupRow[];
   disks: { node: string; usedBytes: number | null; freeBytes: number | null }[];
+  forecasts: Forecast[];
   history: Sample[];
 };
+export type Forecast = { ring: string; fullInMs: number; topic: string; holder: Holder };
 export type Sample = { at: Time; inPerSecond: number | null; outPerSecond: number | null; lag: number | null };
 export type Finding = {
   severity: "info" | "warning" | "critical";
   text: Text;
-  link: { kind: "ring" | "node" | "group" | "dead-letters"; name: string } | null;
+  link: { kind: "ring" | "node" | "topic" | "group" | "dead-letters"; name: string } | null;
 };
 
 export type Rings = { nodes: Node[]; zones: Zone[]; rings: Ring[]; foreignBrokers: ForeignBroker[] };
@@ -90,6 +92,7 @@ export type Replica = {
   appliedIndex: Int64 | null;
   storedIndex: Int64 | null;
   logBytes: number | null;
+  packBytes: number | null;
   lagEntries: number | null;
   lagBytes: number | null;
   lagMs: number | null;
@@ -119,6 +122,18 @@ export type TopicRow = {
   archivedBytes: number | null;
   retention: string | null;
   effectiveRetention: string | null;
+  longerIfNeeded: boolean | null;
+  holder: Holder | null;
+};
+export type Holder = { group: string; kind: string; bytes: number; ageMs: number };
+export type TopicStorage = { bytes: number; heldBytes: number; holders: Holder[]; refusals: Record<string, string> };
+export type RecordedLoss = {
+  group: string;
+  topic: string;
+  reason: string;
+  messages: number;
+  firstAt: Time;
+  lastAt: Time;
 };
 export type GroupRow = {
   name: string;

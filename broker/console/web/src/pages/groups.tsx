@@ -12,6 +12,7 @@ import { count, duration, protocol, rate } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
 import { CreateGroup, GroupActions, GroupSettings } from "./group-actions";
+import { LossesCard } from "./losses";
 import { Verdict } from "./verdict";
 
 const deadLetterLink = ({ name, deadLetters }: GroupRow) =>
@@ -72,6 +73,7 @@ export function GroupPage({ name }: { name: string }) {
         <GroupActions name={name} group={details.response?.data.group} />
       </Heading>
       <Verdict from={explanation} />
+      <LossesCard group={name} />
       <Loaded from={details}>
         {({ group, queues }, at) => (
           <>
@@ -122,7 +124,7 @@ function Queues({ queues, explained }: Pick<GroupDetails, "queues"> & { explaine
           column("Topic", ({ topic }) => <a href={href(["topics", topic])}>{topic}</a>),
           column("Queue", ({ ring, queue, expired }) => (
             <>
-              {ring} / {queue} {expired && <Badge tone="bad">{t("Unconsumed messages have expired")}</Badge>}
+              {ring} / {queue} {expired && <Badge tone="bad">{t("Unconsumed messages were deleted")}</Badge>}
             </>
           )),
           ...(explained ? [column("Read by", reader)] : []),

@@ -2,7 +2,7 @@ import { Stethoscope } from "lucide-preact";
 import { useMemo } from "preact/hooks";
 import { get, url } from "../api/client";
 import { EVERY_MS, useResource } from "../api/hooks";
-import type { GroupRow, Overview, Sample } from "../api/types";
+import type { Forecast, GroupRow, Overview, Sample } from "../api/types";
 import { Findings, TONES } from "../components/findings";
 import { FirstSteps } from "../components/first-steps";
 import { History } from "../components/history";
@@ -12,6 +12,8 @@ import { bytes, clock, count, duration, type Figure, percent, rate } from "../fo
 import { extended } from "../history";
 import { type Phrase, say, t } from "../i18n/text";
 import { href } from "../route";
+import { HolderName } from "./holders";
+import { LossesCard } from "./losses";
 
 const BY_LAG = href(["groups"], { sort: "lag", order: "desc" });
 
@@ -52,6 +54,7 @@ export function OverviewPage() {
                 <FirstSteps />
               </Card>
             )}
+            <LossesCard />
             <Figures {...data} />
             {data.ownOnly ? (
               <Notice tone="info">
@@ -134,7 +137,7 @@ function LaggingGroups({ laggards, lag }: Overview) {
   );
 }
 
-function Disks({ disks }: Overview) {
+function Disks({ disks, forecasts }: Overview) {
   return (
     <Card title={t("Disks")} aside={<a href={href(["rings"])}>{t("All nodes")}</a>}>
       <Table<Overview["disks"][number]>
@@ -149,6 +152,19 @@ function Disks({ disks }: Overview) {
           figure("Free", (disk) => bytes(disk.freeBytes)),
         ]}
       />
+      {forecasts.length > 0 && (
+        <Table<Forecast>
+          label={t("Forecast")}
+          rows={forecasts}
+          id={({ ring }) => ring}
+          columns={[
+            column("Ring", ({ ring }) => ring),
+            column("Growing topic", ({ topic }) => <a href={href(["topics", topic])}>{topic}</a>),
+            column("Kept for", ({ holder }) => <HolderName {...holder} />),
+            figure("Full in", ({ fullInMs }) => duration(fullInMs)),
+          ]}
+        />
+      )}
     </Card>
   );
 }

@@ -229,6 +229,7 @@ function RingCard({ ring, now }: { ring: Ring; now: number }) {
           figure("Applied", (replica) => count(replica.appliedIndex)),
           figure("fsync, p99", (replica) => micros(replica.fsyncP99Micros)),
           figure("Log", (replica) => bytes(replica.logBytes)),
+          figure("Packs", (replica) => bytes(replica.packBytes)),
           figure(
             "Entries behind",
             ofFollower((replica) => count(replica.lagEntries)),

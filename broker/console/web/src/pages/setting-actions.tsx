@@ -3,12 +3,16 @@ import { DroppedBacklogs } from "../components/backlogs";
 import { Action, ChangeForm, Check } from "../components/change";
 import { Input } from "../components/controls";
 import { Notice } from "../components/layout";
-import { t } from "../i18n/text";
+import { type Phrase, t } from "../i18n/text";
 
-const LOG_LIMITS = ["fileReservedTime", "maxLogBytes"];
+const MESSAGE_LIMITS = ["fileReservedTime", "maxLogBytes", "defaultTopicRetention"];
 
-/** Changing one of these settings may make a ring delete data that it would have kept. */
-const DELETING = [...LOG_LIMITS, "deleteWhen", "groupExpirySec"];
+/** The settings with which a ring may delete what somebody needs. */
+const WARNINGS: Record<string, Phrase> = {
+  defaultTopicRetention:
+    "Older messages are deleted even if a group needs them, in every topic without a retention of its own.",
+  groupExpirySec: "Idle groups expire after this time, and a nearly full disk then gives up their backlogs.",
+};
 
 interface Props {
   setting: Setting;
@@ -19,7 +23,7 @@ interface Props {
 
 /** The button of a setting that can be changed while a ring runs. */
 export function ChangeSetting({ setting: { key, live, values }, meaning, ring, rings }: Props) {
-  const deletes = DELETING.includes(key);
+  const warning = WARNINGS[key];
   return live ? (
     <Action label="Change" title={t("Change {name}", { name: key })}>
       <ChangeForm
@@ -28,10 +32,10 @@ export function ChangeSetting({ setting: { key, live, values }, meaning, ring, r
         done={t("The setting was changed.")}
         request={({ value, everywhere }) => ({ key, value: value?.trim(), rings: everywhere ? undefined : [ring] })}
         warning={({ value = "" }) =>
-          /(Sec|Time)$/.test(key) && /^\d+\s*M$/.test(value.trim()) && t("M counts minutes, not months.")
+          /(Sec|Time|Retention)$/.test(key) && /^\d+\s*M$/.test(value.trim()) && t("M counts minutes, not months.")
         }
         preview={(typed) =>
-          LOG_LIMITS.includes(key) &&
+          MESSAGE_LIMITS.includes(key) &&
           "value" in typed && (
             <DroppedBacklogs
               of="ring"
@@ -39,7 +43,7 @@ export function ChangeSetting({ setting: { key, live, values }, meaning, ring, r
             />
           )
         }
-        danger={deletes}
+        danger={Boolean(warning)}
       >
         <p lang="en">{meaning}</p>
         <Input label="Value" name="value" defaultValue={values.find(({ value }) => value !== null)?.value ?? ""} />
@@ -51,7 +55,7 @@ export function ChangeSetting({ setting: { key, live, values }, meaning, ring, r
         {rings.length > 1 && (
           <Check name="everywhere" label={t("In all rings, not only in {ring}", { ring })} checked />
         )}
-        {deletes && <Notice tone="warn">{t("A lower limit can permanently delete messages or idle groups.")}</Notice>}
+        {warning && <Notice tone="warn">{t(warning)}</Notice>}
       </ChangeForm>
     </Action>
   ) : null;

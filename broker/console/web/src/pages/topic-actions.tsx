@@ -15,6 +15,18 @@ import { SendMessage } from "./send";
 const QUEUES = { type: "number", min: 1, max: 65_536, required: true } as const;
 const RING = "ring ";
 const RETENTION = "ringmq.retention";
+const SIZE_LIMIT = "ringmq.sizeLimit";
+const WHEN_FULL = "ringmq.whenFull";
+
+const dropsOldest = ({ attributes }: TopicConfig) => attributes[WHEN_FULL] === "drop-oldest";
+
+/** Returns the size limit in the largest unit that keeps it exact. */
+function sizeLimitOf({ attributes }: TopicConfig) {
+  const limit = Number(attributes[SIZE_LIMIT]);
+  if (!limit) return "";
+  if (limit % 2 ** 30 === 0) return `${limit / 2 ** 30}GiB`;
+  return limit % 2 ** 20 === 0 ? `${limit / 2 ** 20}MiB` : String(limit);
+}
 
 const Retention = ({ period }: { period?: string }) => (
   <Input label="Retention, such as 30d" name="retention" defaultValue={period} placeholder={t("That of the ring")} />
@@ -76,6 +88,9 @@ export function TopicActions({ name, topic }: { name: string; topic?: TopicRow }
           {(before) => <ChangeTopic name={name} {...before} />}
         </WithConfig>
       </Action>
+      <Action label="Purge" title={t("Purge {name}", { name })} danger>
+        <PurgeTopic name={name} />
+      </Action>
       <Action label="Delete" title={t("Delete {name}", { name })} danger>
         <DeleteTopic name={name} topic={topic} />
       </Action>
@@ -95,18 +110,28 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
     const period = values.retention?.trim() ?? "";
     return period === (config.attributes[RETENTION] ?? "") ? undefined : period || "default";
   }
+  function sizeLimit(values: Values) {
+    const size = values.sizeLimit?.trim() ?? "";
+    const dropOldest = Boolean(size && values.dropOldest);
+    const same = !values.alike && size === sizeLimitOf(config) && dropOldest === dropsOldest(config);
+    return same ? undefined : { sizeLimit: size || "none", dropOldest };
+  }
   function preview(values: Values) {
     const { readQueues } = typed(values);
     if (!readQueues) return null;
     const query = {
       ...changes(values, { readQueues }),
       ...(retention(values) && { retention: retention(values) }),
+      ...sizeLimit(values),
     };
     return Object.keys(query).length > 0 && <DroppedBacklogs of="topic" query={{ name, ...query }} />;
   }
   function warning(values: Values) {
-    if (retention(values)) return t("Messages that are older than the new retention are removed at once.");
     if (!values.readQueues || !values.writeQueues) return false;
+    if (retention(values) && retention(values) !== "default")
+      return t("Messages that are older than the new retention are removed at once.");
+    if (sizeLimit(values)?.dropOldest)
+      return t("At its size limit, the topic deletes messages that groups still need.");
     const { readQueues, writeQueues } = typed(values);
     const sent = changes(values, { readQueues, writeQueues });
     const rings = [config, ...others];
@@ -125,7 +150,12 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
       action="change-topic"
       label="Save"
       done={t("The topic was changed.")}
-      request={(values) => ({ name, retention: retention(values), ...changes(values, typed(values)) })}
+      request={(values) => ({
+        name,
+        retention: retention(values),
+        ...sizeLimit(values),
+        ...changes(values, typed(values)),
+      })}
       warning={warning}
       preview={preview}
     >
@@ -133,7 +163,18 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
         <Input label="Queues for writing" name="writeQueues" defaultValue={config.writeQueues} {...QUEUES} />
         <Input label="Queues for reading" name="readQueues" defaultValue={config.readQueues} {...QUEUES} />
         <Retention period={config.attributes[RETENTION]} />
+        <Input
+          label="Size limit in each ring, such as 10GiB"
+          name="sizeLimit"
+          defaultValue={sizeLimitOf(config)}
+          placeholder={t("none")}
+        />
       </div>
+      <Check
+        name="dropOldest"
+        label={t("At the size limit, drop the oldest messages instead of refusing sends")}
+        checked={dropsOldest(config)}
+      />
       <Check name="writable" label={t("Producers may send")} checked={config.writable} />
       <Check name="readable" label={t("Consumers may receive")} checked={config.readable} />
       <Check name="deduplication" label={t("Store a repeated send only once")} checked={config.deduplication} />
@@ -141,6 +182,24 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
     </ChangeForm>
   );
 }
+
+const PurgeTopic = ({ name }: { name: string }) => (
+  <ChangeForm
+    action="purge-topic"
+    label="Purge"
+    done={t("The topic was purged.")}
+    request={() => ({ name })}
+    preview={() => <DroppedBacklogs of="topic" query={{ name, purge: true }} />}
+    confirm={name}
+    danger
+  >
+    <Notice tone="bad">
+      {t(
+        "Every ring deletes the topic's messages. Its settings, groups, retries and timed messages stay. This cannot be undone.",
+      )}
+    </Notice>
+  </ChangeForm>
+);
 
 function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
   return (
@@ -173,7 +232,7 @@ function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
 
 const otherAttributes = ({ attributes }: TopicConfig) =>
   Object.entries(attributes)
-    .filter(([name]) => name !== "deduplication" && name !== RETENTION)
+    .filter(([name]) => !["deduplication", RETENTION, SIZE_LIMIT, WHEN_FULL].includes(name))
     .map(([name, value]) => `${name}=${value}`)
     .join(", ");
 
@@ -188,6 +247,12 @@ export const TopicSettings = ({ name, ringRetention }: { name: string; ringReten
       column("Consumers may receive", (config) => yesNo(config.readable)),
       column("Deduplication", (config) => yesNo(config.deduplication)),
       column("Retention", (config) => config.attributes[RETENTION] ?? ringRetention ?? t("That of the ring")),
+      column("Size limit", (config) => {
+        const size = sizeLimitOf(config);
+        return size
+          ? t(dropsOldest(config) ? "{size}, then drops the oldest" : "{size}, then refuses sends", { size })
+          : t("none");
+      }),
       column("Attributes", (config) => otherAttributes(config) || "–"),
     ]}
   />

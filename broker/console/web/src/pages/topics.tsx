@@ -10,15 +10,20 @@ import { bytes, count, dateTime, rate } from "../format";
 import { named, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { GroupList } from "./groups";
+import { HolderName, HoldersCard } from "./holders";
 import { LiteTopicsCard } from "./lite-topics";
 import { SendersCard } from "./senders";
 import { CreateTopic, TopicActions, TopicSettings } from "./topic-actions";
 
-const retention = (topic: TopicRow) =>
-  named(
+function retention(topic: TopicRow) {
+  const period = named(
     { compacted: "Compacted", mixed: "Differs by ring", default: "That of the ring" },
     topic.effectiveRetention ?? topic.retention,
   );
+  return topic.longerIfNeeded && topic.effectiveRetention !== "mixed"
+    ? t("{period}, longer if needed", { period })
+    : period;
+}
 
 export function TopicsPage() {
   return (
@@ -36,7 +41,8 @@ export function TopicsPage() {
             column("Topic", ({ name }) => <a href={href(["topics", name])}>{name}</a>, "name"),
             figure("Queues", (topic) => count(topic.queues)),
             figure("Messages", (topic) => count(topic.messages), "messages"),
-            figure("Estimated size", (topic) => bytes(topic.bytes)),
+            figure("Size", (topic) => bytes(topic.bytes)),
+            column("Kept for", ({ holder }) => (holder ? <HolderName {...holder} /> : "–")),
             figure("Archived", (topic) => bytes(topic.archivedBytes)),
             figure("Retention", retention),
             figure("Messages in", (topic) => rate(topic.inPerSecond), "rate"),
@@ -71,7 +77,7 @@ export function TopicPage({ name }: { name: string }) {
               large
               items={[
                 [t("Messages"), count(topic.messages)],
-                [t("Estimated size"), bytes(topic.bytes)],
+                [t("Size"), bytes(topic.bytes)],
                 [t("Archived"), bytes(topic.archivedBytes)],
                 [t("Retention"), retention(topic)],
                 [t("Messages in"), rate(topic.inPerSecond)],
@@ -80,6 +86,7 @@ export function TopicPage({ name }: { name: string }) {
               ]}
             />
             <LiveHistory key={topic.name} kind="topic" at={at} row={topic} />
+            <HoldersCard topic={name} />
             <LiteTopicsCard topic={name} />
             <SendersCard topic={name} />
             <Card title={t("Queues")}>

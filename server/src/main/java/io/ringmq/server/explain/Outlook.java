@@ -34,6 +34,9 @@ public record Outlook(
     /** The most groups in each list. */
     public static final int MAX_GROUPS = 20;
 
+    /** Disks that a backlog fills within this time, a week, need attention. */
+    public static final long FORECAST_HORIZON_MS = 7 * 24 * 3_600_000L;
+
     /**
      * The use of a disk or a budget.
      *

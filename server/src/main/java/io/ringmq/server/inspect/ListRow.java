@@ -1,5 +1,6 @@
 package io.ringmq.server.inspect;
 
+import io.ringmq.remoting.body.Holder;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,11 @@ public interface ListRow<R extends ListRow<R>> {
             @Nullable Long bytes,
             @Nullable Long archivedBytes,
             @Nullable String retention,
-            @Nullable String effectiveRetention)
+            @Nullable String effectiveRetention,
+            @Nullable Boolean longerIfNeeded,
+            @Nullable Holder holder)
             implements ListRow<TopicRow> {
-        public TopicRow withBytes(@Nullable Long size) {
+        public TopicRow withStorage(@Nullable Long size, @Nullable Holder largest) {
             return new TopicRow(
                     name,
                     queues,
@@ -40,7 +43,9 @@ public interface ListRow<R extends ListRow<R>> {
                     size,
                     archivedBytes,
                     retention,
-                    effectiveRetention);
+                    effectiveRetention,
+                    longerIfNeeded,
+                    largest);
         }
 
         @Override
@@ -67,7 +72,11 @@ public interface ListRow<R extends ListRow<R>> {
                     merge(retention, other.retention, TopicRow::sameOrMixed),
                     effectiveRetention == null || other.effectiveRetention == null
                             ? null
-                            : sameOrMixed(effectiveRetention, other.effectiveRetention));
+                            : sameOrMixed(effectiveRetention, other.effectiveRetention),
+                    merge(longerIfNeeded, other.longerIfNeeded, Boolean::logicalAnd),
+                    holder == null || (other.holder != null && other.holder.bytes() > holder.bytes())
+                            ? other.holder
+                            : holder);
         }
 
         private static String sameOrMixed(String one, String another) {
@@ -76,7 +85,7 @@ public interface ListRow<R extends ListRow<R>> {
 
         @Override
         public TopicRow withoutStatistics() {
-            return new TopicRow(name, null, null, null, null, null, null, null, null, null);
+            return new TopicRow(name, null, null, null, null, null, null, null, null, null, null, null);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringmq.server.inspect;
 
+import io.ringmq.remoting.body.StorageBody.Forecast;
 import io.ringmq.server.inspect.RecordJson.Int64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,16 @@ public final class QueryResults {
             @Nullable Long usedBytes,
             @Nullable Long freeBytes,
             @Nullable Totals totals,
+            @Nullable Storage storage,
             boolean ownOnly) {}
+
+    /**
+     * What a ring's leader knows about its disks. Release 0.4.0 does not report it.
+     *
+     * @param refusedTopics the largest few
+     * @param lostMessages those whose loss nobody has dismissed
+     */
+    public record Storage(String ring, @Nullable Forecast forecast, List<String> refusedTopics, long lostMessages) {}
 
     /** The totals of a ring. */
     public record Totals(

@@ -44,7 +44,7 @@ record BrowsingWalk(ConsoleTab tab, CommandShell ringmq) {
         tab.open("topics?search=haystack");
         assertThat(tab.row("Topics", "haystack")).containsText("8.6 MiB");
         tab.follow("haystack");
-        assertThat(tab.fact("Estimated size")).hasText("8.6 MiB");
+        assertThat(tab.fact("Size")).hasText("8.6 MiB");
         assertLag(30);
         tab.follow("cows");
         assertThat(tab.page().locator("h1")).hasText(Pattern.compile("cows$"));

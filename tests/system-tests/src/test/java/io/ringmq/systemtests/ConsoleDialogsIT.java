@@ -1,5 +1,7 @@
 package io.ringmq.systemtests;
 
+import io.ringmq.server.explain.Story.Event;
+import io.netty.util.concurrent.Promise;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -253,8 +255,16 @@ class ConsoleDialogsIT {
         tab.field("Value").fill("2 hours");
 
         assertThat(tab.dialog()).containsText("Read by no group: 1 in unread");
+        assertThat(tab.dialog()).not().containsText("even if a group needs them");
         JsonNode longer = node.admin().get("ring/backlogs?key=fileReservedTime&value=30d");
         assertEquals(0, longer.required("total").asInt(), longer::toString);
+
+        tab.press("Cancel");
+        tab.open("settings?search=defaultTopicRetention");
+        tab.press(tab.row("Settings", "defaultTopicRetention"), "Change");
+        tab.field("Value").fill("1d");
+        assertThat(tab.dialog()).containsText("Older messages are deleted even if a group needs them");
+        assertThat(tab.dialog()).containsText("Read by no group: 1 in unread");
     }
 
     @Test

@@ -228,6 +228,14 @@ class ManagingCommandsIT {
         ringmq.fails(1, "message cmd-found --key k1 --until 1d", "no message with the key k1");
         ringmq.fails(1, "message --id " + first.messageId(), "name the topic");
         ringmq.fails(1, "message --id 0A000001" + first.offsetMessageId().substring(8), "no message has the offset id");
+
+        ringmq.fails(1, "message cmd-found --key k3", "check the spelling");
+        ringmq.ok("group create cmd-loser");
+        ringmq.ok("group reset cmd-loser cmd-found --to first -y");
+        ringmq.ok("topic purge cmd-found -y");
+        ringmq.fails(1, "message cmd-found --key k1", "cmd-loser has lost 2 messages", "among the lost messages");
+        ringmq.fails(1, "message cmd-found --key k1 --group other", "check the spelling");
+        ringmq.ok("loss dismiss cmd-loser");
     }
 
     @Test

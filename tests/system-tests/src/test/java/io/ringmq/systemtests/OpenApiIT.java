@@ -207,6 +207,11 @@ class OpenApiIT {
     }
 
     private void deletions() {
+        api.having("GET /topic/storage", TOPIC, "/holders/0");
+        api.call("POST /actions/change-topic", "{'name':'orders','sizeLimit':'1 GiB','dropOldest':true}");
+        api.having("POST /actions/purge-topic", TOPIC, "/lost/items/0");
+        api.having("GET /losses", "{'group':'billing'}", "/items/0");
+        api.having("POST /actions/dismiss-losses", "{'group':'billing'}", "/rings/0");
         api.call("POST /actions/delete-group", "{'name':'billing','deadLetters':true}");
         api.call("POST /actions/delete-topic", TOPIC);
     }

@@ -15,6 +15,7 @@ import io.ringmq.console.api.RequestAuthenticator.Session;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
+import io.ringmq.remoting.cluster.StorageRules;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.Senders;
@@ -82,6 +83,7 @@ final class ApiRoutes {
         this.cluster = cluster;
         routeCluster(history, restarts);
         routeTopics();
+        routeStorage();
         routeGroups();
         routeMessages();
         routeDeadLetters();
@@ -173,24 +175,46 @@ final class ApiRoutes {
         get("topic/config", "Get a topic's settings", "name", list(TopicActions.Config.class), TopicActions::config);
         get(
                 "topic/backlogs",
-                "List what a change or deletion of a topic would drop",
-                "name readQueues?:integer retention?",
+                "List what a change, purge or deletion of a topic would drop",
+                "name readQueues?:integer retention? sizeLimit? dropOldest?:boolean purge?:boolean",
                 BACKLOGS,
                 TopicActions::backlogs);
         change(
                 "create-topic",
                 "Create a topic",
-                "name rings?:strings queues?:integer deduplication?:boolean retention?",
+                "name rings?:strings queues?:integer deduplication?:boolean retention? sizeLimit? dropOldest?:boolean",
                 CHANGE,
                 TopicActions::create);
         change(
                 "change-topic",
                 "Change a topic",
                 "name rings?:strings readQueues?:integer writeQueues?:integer readable?:boolean"
-                        + " writable?:boolean deduplication?:boolean retention?",
+                        + " writable?:boolean deduplication?:boolean retention? sizeLimit? dropOldest?:boolean",
                 LOSS,
                 TopicActions::change);
         change("delete-topic", "Delete a topic", "name rings?:strings", LOSS, TopicActions::delete);
+    }
+
+    private void routeStorage() {
+        get(
+                "topic/storage",
+                "Get a topic's size and its holders",
+                "name",
+                json(StorageRules.Total.class),
+                StorageEndpoints::topic);
+        change("purge-topic", "Delete a topic's messages", "name rings?:strings", LOSS, StorageEndpoints::purge);
+        get(
+                "losses",
+                "List the recorded losses",
+                "group? topic?" + PAGE,
+                page(StorageEndpoints.Loss.class),
+                StorageEndpoints::losses);
+        change(
+                "dismiss-losses",
+                "Dismiss a group's losses",
+                "group topic? until?:time rings?:strings",
+                CHANGE,
+                StorageEndpoints::dismiss);
     }
 
     private void routeGroups() {

@@ -116,7 +116,7 @@ final class CatalogEndpoints {
             return page;
         }
         client.requireComplete();
-        // The rings estimate the sizes of one page of topics only.
+        // The rings measure the sizes of one page of topics only.
         return Downloads.csv(
                 name,
                 page.more(),
@@ -125,7 +125,9 @@ final class CatalogEndpoints {
                 "bytes",
                 "archivedBytes",
                 "retention",
-                "effectiveRetention");
+                "effectiveRetention",
+                "longerIfNeeded",
+                "holder");
     }
 
     private static <R extends ListRow<R>> ResultPage<R> list(

@@ -5,6 +5,7 @@ import io.ringmq.console.cluster.Topology;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.server.access.Rights;
+import io.ringmq.server.inspect.QueryResults.Storage;
 import io.ringmq.server.inspect.QueryResults.Summary;
 import io.ringmq.server.inspect.QueryResults.Totals;
 import java.util.ArrayList;
@@ -13,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +51,15 @@ record ClusterStats(Collection<Summary> replicas, boolean allReplicas, List<Tota
                 .filter(RequestScopedClient::isAlive)
                 .count();
         return new ClusterStats(replicas.values(), replicas.size() == alive, client.isComplete() ? totals : List.of());
+    }
+
+    /** Returns what the leaders report about their disks, by ring name. */
+    Stream<Storage> storage() {
+        return replicas.stream()
+                .flatMap(replica -> Stream.ofNullable(replica.storage()))
+                .collect(Collectors.toMap(Storage::ring, ring -> ring, (one, deposed) -> one, TreeMap::new))
+                .values()
+                .stream();
     }
 
     /** Returns whether any ring reported only the user's own topics and groups. */

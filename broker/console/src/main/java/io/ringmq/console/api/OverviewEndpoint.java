@@ -12,8 +12,11 @@ import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.console.cluster.Phrase;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.console.cluster.Topology;
+import io.ringmq.remoting.body.Holder;
+import io.ringmq.server.explain.Outlook;
 import io.ringmq.server.inspect.ListRow.GroupRow;
 import io.ringmq.server.inspect.Queries.Sort;
+import io.ringmq.server.inspect.QueryResults.Storage;
 import io.ringmq.server.inspect.QueryResults.Summary;
 import io.ringmq.server.inspect.QueryResults.Totals;
 import io.ringmq.server.text.Text;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -59,7 +63,11 @@ final class OverviewEndpoint {
             boolean ownOnly,
             List<GroupRow> laggards,
             List<Disk> disks,
+            List<RingForecast> forecasts,
             List<Sample> history) {}
+
+    /** When a ring's disks will be full, and what grows fastest on them. */
+    record RingForecast(String ring, long fullInMs, String topic, Holder holder) {}
 
     record Disk(
             String node, @Nullable Long usedBytes, @Nullable Long freeBytes) {}
@@ -77,7 +85,7 @@ final class OverviewEndpoint {
         List<GroupRow> laggards = top(client, Sort.LAG, stats.total(Totals::lag, Long::sum));
         List<GroupRow> withDeadLetters = top(client, Sort.DEAD_LETTERS, stats.total(Totals::deadLetters, Long::sum));
         List<Disk> disks = disks(report.nodes(), stats.replicas());
-        List<HealthFinding> attention = attention(topology, report.rings(), disks, laggards, withDeadLetters);
+        List<HealthFinding> attention = attention(topology, report.rings(), disks, stats, laggards, withDeadLetters);
         Health health = report.rings().stream()
                 .map(RingRow::health)
                 .reduce(Health.of(attention), BinaryOperator.minBy(Comparator.<Health>naturalOrder()));
@@ -105,6 +113,7 @@ final class OverviewEndpoint {
                 stats.ownOnly(),
                 laggards,
                 disks,
+                stats.storage().flatMap(ring -> forecast(ring).stream()).toList(),
                 maySeeCluster ? history.after(sinceMs, now.at()) : List.of());
     }
 
@@ -139,6 +148,7 @@ final class OverviewEndpoint {
             Topology topology,
             List<RingRow> rings,
             List<Disk> disks,
+            ClusterStats stats,
             List<GroupRow> laggards,
             List<GroupRow> withDeadLetters) {
         Set<HealthFinding> findings = new LinkedHashSet<>();
@@ -150,6 +160,7 @@ final class OverviewEndpoint {
                     null));
         }
         disks.forEach(disk -> diskUsageFinding(disk).ifPresent(findings::add));
+        stats.storage().forEach(ring -> addStorageFindings(ring, findings));
         laggards.forEach(group -> lagFinding(group).ifPresent(findings::add));
         withDeadLetters.forEach(group -> findings.add(new HealthFinding(
                 Severity.INFO,
@@ -173,6 +184,37 @@ final class OverviewEndpoint {
                         Phrase.DISK_FILLING.with(arg("node", disk.node()), arg("percent", percent)),
                         "node",
                         disk.node()));
+    }
+
+    private static Optional<RingForecast> forecast(Storage ring) {
+        return Optional.ofNullable(ring.forecast())
+                .map(forecast ->
+                        new RingForecast(ring.ring(), forecast.fullInMs(), forecast.topic(), forecast.holder()));
+    }
+
+    private static void addStorageFindings(Storage ring, Set<HealthFinding> findings) {
+        if (ring.lostMessages() > 0) {
+            findings.add(new HealthFinding(
+                    Severity.WARNING,
+                    Phrase.HAS_LOSSES.with(arg("ring", ring.ring()), arg("messages", ring.lostMessages())),
+                    null));
+        }
+        ring.refusedTopics()
+                .forEach(topic -> findings.add(new HealthFinding(
+                        Severity.WARNING,
+                        Phrase.REFUSES_TOPIC.with(arg("ring", ring.ring()), arg("topic", topic)),
+                        "topic",
+                        topic)));
+        forecast(ring)
+                .filter(forecast -> forecast.fullInMs > 0 && forecast.fullInMs <= Outlook.FORECAST_HORIZON_MS)
+                .ifPresent(forecast -> findings.add(new HealthFinding(
+                        Severity.WARNING,
+                        Phrase.RING_FILLS.with(
+                                arg("ring", ring.ring()),
+                                arg("hours", TimeUnit.MILLISECONDS.toHours(forecast.fullInMs) + 1),
+                                arg("topic", forecast.topic)),
+                        "topic",
+                        forecast.topic)));
     }
 
     private static Optional<HealthFinding> lagFinding(GroupRow group) {

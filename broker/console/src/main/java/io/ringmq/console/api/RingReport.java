@@ -95,6 +95,7 @@ final class RingReport {
             @Int64 @Nullable Long appliedIndex,
             @Int64 @Nullable Long storedIndex,
             @Nullable Long logBytes,
+            @Nullable Long packBytes,
             @Nullable Long lagEntries,
             @Nullable Long lagBytes,
             @Nullable Long lagMs,
@@ -259,7 +260,7 @@ final class RingReport {
             memberProblem(ring, member)
                     .ifPresent(text -> findings.add(new HealthFinding(Severity.WARNING, text, "node", id(member))));
         }
-        Stream.of(backupProblem(ring), archiveProblem(ring))
+        Stream.of(backupProblem(ring), archiveProblem(ring), packProblem(ring))
                 .flatMap(Optional::stream)
                 .forEach(text -> findings.add(new HealthFinding(Severity.WARNING, text, "ring", ring.name())));
         ring.statuses()
@@ -289,6 +290,15 @@ final class RingReport {
                         .flatMap(archive ->
                                 Stream.concat(Stream.ofNullable(archive.problem()), archive.damage().stream()))
                         .map(problem -> Phrase.ARCHIVE_FAILS.with(
+                                arg("ring", ring.name()), arg("node", status.nodeId()), arg("detail", problem))))
+                .findFirst();
+    }
+
+    private static Optional<Text> packProblem(RingStatus ring) {
+        return ring.statuses()
+                .flatMap(status -> Stream.ofNullable(status.packs())
+                        .flatMap(packs -> Stream.ofNullable(packs.problem()))
+                        .map(problem -> Phrase.PACKS_FAIL.with(
                                 arg("ring", ring.name()), arg("node", status.nodeId()), arg("detail", problem))))
                 .findFirst();
     }
@@ -387,6 +397,7 @@ final class RingReport {
                 nullIfUnknown(log.map(LogView::appliedIndex)),
                 nullIfUnknown(log.map(LogView::storedIndex)),
                 nullIfUnknown(log.map(view -> view.endOffset() - view.startOffset())),
+                nullIfUnknown(status.map(ReplicaStatusBody::packs).map(ReplicaStatusBody.PacksView::bytes)),
                 nullIfUnknown(leaderLag.or(() -> matched.map(PeerView::lagEntries))),
                 nullIfUnknown(leaderLag.or(() -> matched.map(PeerView::lagBytes))),
                 nullIfUnknown(leaderLag.or(() -> matched.map(PeerView::lagMs))),

@@ -10,12 +10,14 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.message.TopicRetention;
+import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.value.Limits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,10 +95,13 @@ final class TopicActions {
         }));
     }
 
-    /** Returns what a change to the given queues and retention would drop or, without both, a deletion. */
+    /** Returns what a purge or a change would drop or, without any parameter of these, a deletion. */
     static BacklogSummary backlogs(RequestScopedClient client, Parameters params) {
         String name = params.topic("name");
-        if (!params.has("readQueues") && !params.has("retention")) {
+        if (params.flag("purge")) {
+            return StorageEndpoints.backlogsOfPurge(client, client.ringNames(), name);
+        }
+        if (Stream.of("readQueues", "retention", "sizeLimit", "dropOldest").noneMatch(params::has)) {
             return BacklogSummary.ofTopic(client, client.ringNames(), name);
         }
         UnaryOperator<TopicConfig> options = options(params, null);
@@ -133,8 +138,10 @@ final class TopicActions {
         Boolean writable = params.optionalFlag("writable");
         Boolean deduplication = params.optionalFlag(DEDUPLICATION);
         UnaryOperator<Map<String, String>> retention = retention(params);
+        Consumer<Map<String, String>> sizeLimit = sizeLimit(params);
         return current -> {
             Map<String, String> attributes = new TreeMap<>(retention.apply(current.attributes()));
+            sizeLimit.accept(attributes);
             if (deduplication != null && deduplication != Boolean.parseBoolean(attributes.get(DEDUPLICATION))) {
                 attributes.compute(DEDUPLICATION, (name, before) -> deduplication ? "true" : null);
             }
@@ -161,6 +168,29 @@ final class TopicActions {
         } catch (IllegalArgumentException e) {
             throw ApiException.refused(e.getMessage());
         }
+    }
+
+    private static Consumer<Map<String, String>> sizeLimit(Parameters params) {
+        Boolean dropOldest = params.optionalFlag("dropOldest");
+        String size = params.text("sizeLimit", "");
+        Optional<Long> bytes;
+        try {
+            bytes = size.isEmpty() ? Optional.empty() : Limits.sizeLimit(size);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.refused(e.getMessage());
+        }
+        return attributes -> {
+            if (!size.isEmpty()) {
+                attributes.compute(
+                        TopicSizeLimit.ATTRIBUTE,
+                        (name, before) -> bytes.map(String::valueOf).orElse(null));
+            }
+            if (Boolean.TRUE.equals(dropOldest)) {
+                attributes.put(TopicSizeLimit.WHEN_FULL, TopicSizeLimit.DROP_OLDEST);
+            } else if (dropOldest != null || (!size.isEmpty() && bytes.isEmpty())) {
+                attributes.remove(TopicSizeLimit.WHEN_FULL);
+            }
+        };
     }
 
     static BacklogSummary.Change delete(RequestScopedClient client, Parameters params) {

@@ -23,11 +23,13 @@ class DownloadsTest {
                 "topics",
                 true,
                 TopicRow.class,
-                Stream.of(new TopicRow("a\",\n=b", 0L, null, 0.5, 1L, null, 7L, 0L, "1d", "1d")),
+                Stream.of(new TopicRow("a\",\n=b", 0L, null, 0.5, 1L, null, 7L, 0L, "1d", "1d", false, null)),
                 "bytes",
                 "archivedBytes",
                 "retention",
-                "effectiveRetention");
+                "effectiveRetention",
+                "longerIfNeeded",
+                "holder");
         assertEquals(
                 "\uFEFFname,queues,messages,inPerSecond,groups,lag\r\n\"a\"\",\n=b\",\"0\",,\"0.5\",\"1\",\r\n",
                 new String(file.body(), StandardCharsets.UTF_8));

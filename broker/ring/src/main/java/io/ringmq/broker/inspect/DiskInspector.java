@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds what fills a replica's disk and is not freed by the ring: other files, backlogs, and a log that cannot be released. Thread-safe. */
 final class DiskInspector {
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
-    private static final long WEEK_MS = 7 * DAY_MS;
 
     /** A connected group that lags by less is taken to keep up. */
     private static final long BEHIND_MS = TimeUnit.MINUTES.toMillis(10);
@@ -82,7 +81,7 @@ final class DiskInspector {
         Survey survey = retention.survey();
         Forecast forecast = retention.forecast();
         return new Outlook.Storage(
-                forecast == null || forecast.fullInMs() > WEEK_MS ? null : forecast,
+                forecast == null || forecast.fullInMs() > Outlook.FORECAST_HORIZON_MS ? null : forecast,
                 survey.topics().stream()
                         .flatMap(topic -> Stream.ofNullable(retention.refusal(topic.topic()))
                                 .map(reason -> new Refusal(topic.topic(), reason)))
@@ -115,8 +114,9 @@ final class DiskInspector {
 
     /** Messages that nobody needs are kept only for their age. */
     private synchronized boolean fillsWhileHeld(DiskReport report, Holder holder) {
-        long heldMs = holder.kind().needsMessages() ? WEEK_MS : policy.logRetentionMs() - holder.ageMs();
+        long heldMs =
+                holder.kind().needsMessages() ? Outlook.FORECAST_HORIZON_MS : policy.logRetentionMs() - holder.ageMs();
         return report.watermark() != DiskReport.Watermark.NONE
-                || logGrowth.msToGrowBy(report.untilFullBytes(), Math.min(WEEK_MS, heldMs)) != null;
+                || logGrowth.msToGrowBy(report.untilFullBytes(), Math.min(Outlook.FORECAST_HORIZON_MS, heldMs)) != null;
     }
 }

@@ -11,6 +11,7 @@ import io.ringmq.broker.config.LiveKey;
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -21,6 +22,8 @@ import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.broker.traffic.TrafficStats;
 import io.ringmq.broker.transaction.TransactionState;
 import io.ringmq.raft.RaftGroup;
+import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.body.StorageBody.TopicStorage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.HeaderReader;
@@ -43,6 +46,7 @@ import io.ringmq.server.inspect.Queries.TopicQuery;
 import io.ringmq.server.inspect.Queries.WaitingLocation;
 import io.ringmq.server.inspect.Queries.WaitingQuery;
 import io.ringmq.server.inspect.Queries.WaitingSearch;
+import io.ringmq.server.inspect.QueryResults;
 import io.ringmq.server.inspect.QueryResults.Configuration;
 import io.ringmq.server.inspect.QueryResults.MessageBatch;
 import io.ringmq.server.inspect.QueryResults.OffsetResets;
@@ -68,7 +72,10 @@ import org.jspecify.annotations.Nullable;
  * in size.
  */
 public final class InspectFeature implements Feature {
+    private static final int MAX_REFUSED_TOPICS = 5;
+
     private final String nodeId;
+    private final Supplier<QueryResults.Storage> storage;
     private final RaftGroup group;
     private final TrafficStats traffic;
     private final TopicRights rights;
@@ -88,7 +95,8 @@ public final class InspectFeature implements Feature {
             TransactionState transactions,
             ConsumerGroups consumers,
             Supplier<MessageCounts> counts,
-            RetentionPolicy retention,
+            RetentionPolicy policy,
+            RetentionFeature retention,
             List<EffectiveSetting> ownSettings) {
         RingIdentity identity = ring.identity();
         group = ring.group();
@@ -100,7 +108,18 @@ public final class InspectFeature implements Feature {
         rights = ring.rights();
         gate = runtime.gate();
         settings = () -> LiveKey.withOverrides(ownSettings, view.changedSettings());
-        census = new RingInventory(identity, view, traffic, consumers, counts, retention, runtime);
+        census = new RingInventory(identity, view, traffic, consumers, counts, policy, retention::survey, runtime);
+        storage = () -> new QueryResults.Storage(
+                ring.identity().ringName(),
+                retention.forecast(),
+                retention.survey().topics().stream()
+                        .map(TopicStorage::topic)
+                        .filter(topic -> retention.refusal(topic) != null)
+                        .limit(MAX_REFUSED_TOPICS)
+                        .toList(),
+                view.retention().losses().list().stream()
+                        .mapToLong(LossBody::messages)
+                        .sum());
         messages = new MessageBrowser(identity.ringName(), group.log(), view, stored);
         waiting = new PendingMessageBrowser(identity.ringName(), view, stored, timers, transactions);
     }
@@ -196,6 +215,7 @@ public final class InspectFeature implements Feature {
                 disk == null ? null : disk.usedBytes(),
                 disk == null ? null : disk.usableBytes(),
                 group.isLeader() ? totals(Visibility.ALL, waiting.timedCount(), waiting.transactionCount()) : null,
+                group.isLeader() ? storage.get() : null,
                 false);
     }
 
@@ -212,8 +232,9 @@ public final class InspectFeature implements Feature {
                         null,
                         null,
                         totals(visibility, null, null),
+                        null,
                         true)
-                : new Summary(nodeId, 0, 0, null, null, null, true);
+                : new Summary(nodeId, 0, 0, null, null, null, null, true);
     }
 
     private Totals totals(Visibility visibility, @Nullable Long timers, @Nullable Long transactions) {

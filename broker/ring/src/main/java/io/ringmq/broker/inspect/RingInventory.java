@@ -6,6 +6,7 @@ import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.offset.ResetPlan;
+import io.ringmq.broker.retention.Survey;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.GroupConfig;
@@ -19,6 +20,7 @@ import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.broker.topic.RetentionPolicy;
 import io.ringmq.broker.traffic.TrafficStats;
+import io.ringmq.remoting.body.Holder;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicRetention;
@@ -84,6 +86,7 @@ final class RingInventory {
     private final ConsumerGroups consumers;
     private final Supplier<MessageCounts> counts;
     private final RetentionPolicy retention;
+    private final Supplier<Survey> survey;
     private final RingRuntime runtime;
     private final Set<String> systemTopics;
     private Snapshot last = new Snapshot(List.of(), List.of(), Long.MIN_VALUE);
@@ -98,6 +101,7 @@ final class RingInventory {
             ConsumerGroups consumers,
             Supplier<MessageCounts> counts,
             RetentionPolicy retention,
+            Supplier<Survey> survey,
             RingRuntime runtime) {
         this.ring = identity.ringName();
         this.view = view;
@@ -105,6 +109,7 @@ final class RingInventory {
         this.consumers = consumers;
         this.counts = counts;
         this.retention = retention;
+        this.survey = survey;
         this.runtime = runtime;
         systemTopics = SystemTopics.topics(identity.clusterName(), ring, 1).stream()
                 .map(TopicConfig::name)
@@ -185,10 +190,26 @@ final class RingInventory {
             return listing;
         }
         TopicSizes sizes = new TopicSizes(view, counts.get());
+        Map<String, Holder> holders = largestHolders(visibility);
         List<TopicRow> rows = listing.rows().stream()
-                .map(row -> visibility.topic(row.name()) ? row.withBytes(sizes.bytes(row.name())) : row)
+                .map(row -> visibility.topic(row.name())
+                        ? row.withStorage(sizes.bytes(row.name()), holders.get(row.name()))
+                        : row)
                 .toList();
         return new Listing<>(rows, listing.total(), listing.namesHash());
+    }
+
+    /** Returns who holds the most of each topic that the leader has surveyed, among the groups that the caller may see. */
+    private Map<String, Holder> largestHolders(Visibility visibility) {
+        Map<String, Holder> largest = new HashMap<>();
+        survey.get()
+                .topics()
+                .forEach(topic -> topic.holders().stream()
+                        .filter(holder -> holder.group().equals(Holder.NOBODY)
+                                || visibility.cluster()
+                                || visibility.group(holder.group()))
+                        .forEach(holder -> largest.putIfAbsent(topic.topic(), holder)));
+        return largest;
     }
 
     /**
@@ -259,13 +280,17 @@ final class RingInventory {
                 retained == null || retained.retentionMs() == TopicRetention.NONE
                         ? "default"
                         : TopicRetention.format(retained.retentionMs()),
-                topic.compacted() ? "compacted" : period(topic, retained));
+                topic.compacted() ? "compacted" : period(topic, retained),
+                !topic.compacted() && retention.maxAgeMs(topic) > periodMs(retained),
+                null);
+    }
+
+    private long periodMs(@Nullable RetainedTopic retained) {
+        return retained == null ? retention.logRetentionMs() : retention.retentionMs(retained);
     }
 
     private String period(TopicConfig topic, @Nullable RetainedTopic retained) {
-        long ms = Math.min(
-                retention.maxAgeMs(topic),
-                retained == null ? retention.logRetentionMs() : retention.retentionMs(retained));
+        long ms = Math.min(retention.maxAgeMs(topic), periodMs(retained));
         return ms <= 0 ? "0s" : TopicRetention.format(Math.min(ms, TopicRetention.MAX_MS));
     }
 
@@ -322,7 +347,7 @@ final class RingInventory {
                 .mapToObj(queue -> span(topic, queue, held))
                 .toList();
         return new Detail<>(
-                row(topic, lags, held).withBytes(new TopicSizes(view, held).bytes(topic.name())),
+                row(topic, lags, held).withStorage(new TopicSizes(view, held).bytes(topic.name()), null),
                 queues,
                 topic.queues());
     }
@@ -371,7 +396,10 @@ final class RingInventory {
                 committed < 0 ? null : committed,
                 counted.lag(group, topic, lag) + counted.countDelayed(group).getOrDefault(queue, 0L),
                 lag.messages() == 0 ? Long.valueOf(0) : ageMs(topic, lag),
-                committed >= 0 && committed < lag.minOffset() && !view.isCompacted(topic));
+                committed >= 0
+                        && committed < lag.minOffset()
+                        && !view.isCompacted(topic)
+                        && view.liteProgress(group, topic) == null);
     }
 
     private @Nullable Long ageMs(String topic, Lag lag) {

@@ -457,6 +457,7 @@ final class RingFeatures {
                 membership.consumers(),
                 this::counts,
                 archive.policy(),
+                retention,
                 settings.effective()));
         addExplanations();
         all.add(new OperatorFeature(ring, verification, leader, admin, backup, archive, retention));

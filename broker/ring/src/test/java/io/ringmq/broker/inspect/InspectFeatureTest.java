@@ -403,6 +403,13 @@ class InspectFeatureTest {
         ring.createTopic("t", 1);
         assertEquals("default", topicRow().retention());
         assertEquals("3d", topicRow().effectiveRetention());
+        assertEquals(true, topicRow().longerIfNeeded());
+
+        ring.handle(Command.request(RequestCode.UPDATE_BROKER_CONFIG, Map.of())
+                        .withBody("defaultTopicRetention=1d".getBytes(StandardCharsets.UTF_8)))
+                .response(ResponseCode.SUCCESS);
+        assertEquals("1d", topicRow().effectiveRetention());
+        assertEquals(false, topicRow().longerIfNeeded());
     }
 
     private long topicBytes() {
