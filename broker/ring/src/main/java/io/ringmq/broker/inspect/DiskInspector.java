@@ -24,8 +24,8 @@ final class DiskInspector {
     /** A connected group that lags by less is taken to keep up. */
     private static final long BEHIND_MS = TimeUnit.MINUTES.toMillis(10);
 
-    /** The log counts as pinned once this part of the disk could be freed, as a divisor. */
-    private static final int PINNED_DIVISOR = 100;
+    /** The least part of the disk that is worth freeing, as a divisor. */
+    private static final int SIGNIFICANT_DIVISOR = 100;
 
     private final RingServices ring;
     private final RetentionPolicy policy;
@@ -80,9 +80,13 @@ final class DiskInspector {
     Outlook.Storage storage() {
         Survey survey = retention.survey();
         Forecast forecast = retention.forecast();
+        // A disk without any room refuses every topic, and deleting a small one is no cure.
+        DiskReport report = retention.disk();
+        long minBytes = report.roomBytes() < 0 ? report.diskBytes() / SIGNIFICANT_DIVISOR : 0;
         return new Outlook.Storage(
                 forecast == null || forecast.fullInMs() > Outlook.FORECAST_HORIZON_MS ? null : forecast,
                 survey.topics().stream()
+                        .filter(topic -> topic.heldBytes() >= minBytes)
                         .flatMap(topic -> Stream.ofNullable(retention.refusal(topic.topic()))
                                 .map(reason -> new Refusal(topic.topic(), reason)))
                         .limit(Outlook.MAX_GROUPS)
@@ -101,7 +105,7 @@ final class DiskInspector {
     /** Below feature level 6, a replica deletes nothing after the first message that it must keep. */
     private @Nullable Held pinned(Survey survey) {
         DiskReport report = retention.disk();
-        if (report.log().sizeBytes() - survey.heldBytes() < report.diskBytes() / PINNED_DIVISOR) {
+        if (report.log().sizeBytes() - survey.heldBytes() < report.diskBytes() / SIGNIFICANT_DIVISOR) {
             return null;
         }
         return holders(survey)

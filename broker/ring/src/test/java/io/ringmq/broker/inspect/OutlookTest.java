@@ -159,6 +159,10 @@ class OutlookTest {
         foreignBytes = DISK_BYTES - MIB / 2;
         test.ring.timer.advance(20_000);
         assertEquals("t", storage().refused().get(0).topic());
+
+        test.ring.disk = () -> new DiskUsage(DISK_BYTES, -1);
+        test.ring.timer.advance(20_000);
+        assertEquals(List.of(), storage().refused(), "a small topic is not to blame for a disk without any room");
     }
 
     @Test
