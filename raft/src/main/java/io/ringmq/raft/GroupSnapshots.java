@@ -11,6 +11,7 @@ import io.ringmq.raft.snapshot.SnapshotFiles;
 import io.ringmq.raft.snapshot.SnapshotLease;
 import io.ringmq.raft.snapshot.SnapshotOptions;
 import io.ringmq.raft.snapshot.Snapshots;
+import io.ringmq.raft.storage.BootSnapshot;
 import io.ringmq.raft.storage.GroupStorage;
 import io.ringmq.store.BackgroundTasks;
 import io.ringmq.store.FatalErrors;
@@ -19,10 +20,12 @@ import io.ringmq.store.commitlog.CommitLog;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes a group's snapshots, periodically and on demand.
  *
- * <p>The apply thread only hard-links the state's files, which have been flushed beforehand. The checksums and the
+ * <p>The apply thread only hard-links the state's files, which have been flushed beforehand. The links to its packs, the checksums and the
  * manifest are written on the snapshot thread. Once they are durable, JRaft truncates the log up to the previous
  * snapshot.
  */
@@ -206,6 +209,19 @@ final class GroupSnapshots implements Snapshots {
 
     @Override
     public CompletableFuture<Long> take() {
+        return start(this::begin);
+    }
+
+    @Override
+    public void truncateLog() {
+        var unused = start(this::truncate).whenComplete((index, failure) -> {
+            if (failure != null) {
+                LOG.debug("Group {}: the log was not truncated", group, failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Long> start(BiConsumer<SnapshotOptions, CompletableFuture<Long>> work) {
         SnapshotOptions source = options;
         if (source == null) {
             return CompletableFuture.failedFuture(new SnapshotException("group " + group + " does not take snapshots"));
@@ -221,7 +237,7 @@ final class GroupSnapshots implements Snapshots {
             started = new CompletableFuture<>();
             running = started;
         }
-        executor.execute(() -> begin(source, started));
+        executor.execute(() -> work.accept(source, started));
         return started.copy();
     }
 
@@ -243,6 +259,37 @@ final class GroupSnapshots implements Snapshots {
             node.snapshot(status -> end(result, status.isOk() ? null : failure(status.getErrorMsg(), null)));
         } catch (RuntimeException | Error e) {
             FatalErrors.report(e);
+            end(result, failure(String.valueOf(e.getMessage()), e));
+        }
+    }
+
+    private void truncate(SnapshotOptions source, CompletableFuture<Long> result) {
+        long index = lastIndex();
+        if (index == 0 || node.getLastAppliedLogIndex() > index) {
+            begin(source, result);
+            return;
+        }
+        try {
+            Manifest newest = newest();
+            if (newest == null || newest.index() < index) {
+                // JRaft counts the state at the start as a snapshot, and would not ask for one. The apply thread is
+                // idle.
+                long stateIndex = source.state().appliedIndex();
+                int level = source.state().featureLevel();
+                source.state().checkpoint(source.files().begin(index));
+                if (source.state().appliedIndex() > index) {
+                    end(result, failure("entries were applied meanwhile", null));
+                    return;
+                }
+                source.files()
+                        .commit(manifest(
+                                source,
+                                Objects.requireNonNull(BootSnapshot.at(files.log(), index, newest)),
+                                stateIndex,
+                                level));
+            }
+            node.snapshot(status -> end(result, status.isOk() ? null : failure(status.getErrorMsg(), null)));
+        } catch (IOException | RuntimeException e) {
             end(result, failure(String.valueOf(e.getMessage()), e));
         }
     }
@@ -283,19 +330,21 @@ final class GroupSnapshots implements Snapshots {
         try {
             // The last entry may be an internal Raft entry, whose storage nothing has waited for yet.
             files.gate().await(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
-            source.state().checkpoint(source.files().begin(meta.getLastIncludedIndex()));
+            Runnable rest = source.state().beginCheckpoint(source.files().begin(meta.getLastIncludedIndex()));
             long stateIndex = source.state().appliedIndex();
             int level = source.state().featureLevel();
-            executor.execute(() -> complete(source, meta, stateIndex, level, done));
+            executor.execute(() -> complete(source, meta, stateIndex, level, rest, done));
         } catch (IOException | RuntimeException e) {
             LOG.warn("Group {}: the state could not be saved", group, e);
             done.run(failureStatus("the state could not be saved: " + e.getMessage()));
         }
     }
 
-    private void complete(SnapshotOptions source, SnapshotMeta meta, long stateIndex, int level, Closure done) {
+    private void complete(
+            SnapshotOptions source, SnapshotMeta meta, long stateIndex, int level, Runnable rest, Closure done) {
         Status status;
         try {
+            rest.run();
             Manifest manifest = manifest(source, meta, stateIndex, level);
             source.files().commit(manifest);
             synchronized (this) {

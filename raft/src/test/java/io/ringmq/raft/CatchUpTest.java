@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -313,6 +315,88 @@ class CatchUpTest {
             damaged[100] ^= 1;
             Files.write(texts, damaged);
             write(cluster, "something new");
+            join(cluster);
+            Member back = replaceFiles(cluster, LocalCluster.JOINER);
+            write(cluster, "end");
+            assertSame(cluster.leader(), back);
+        }
+    }
+
+    private Path addPack(Member member, String name, int bytes) throws IOException {
+        byte[] content = new byte[bytes];
+        new Random(bytes).nextBytes(content);
+        Path pack = Files.write(root.resolve(name), content);
+        member.applier.packs.add(pack);
+        return pack;
+    }
+
+    @Test
+    void theLeaderReleasesItsLogWhilePacksAreCopied() throws Exception {
+        try (LocalCluster cluster = cluster(4 << 20).startAll()) {
+            Member leader = cluster.leader();
+            Path first = addPack(leader, "1.pack", 16 << 20);
+            outOfReach(cluster, 100);
+            Member joiner = join(cluster);
+            Path copy = nodeRoot(LocalCluster.JOINER).resolve("install/snapshot/state/1.pack");
+            joiner.applier.await("a part of the pack", () -> sizeBytes(copy) > 0);
+            Path begun = Files.createLink(root.resolve("begun"), copy);
+
+            Path second = addPack(leader, "2.pack", 1 << 20);
+            write(cluster, "another pack");
+            leader.group.snapshots().take().get(90, TimeUnit.SECONDS);
+            leader.group.log().deleteSegmentsBefore(Long.MAX_VALUE);
+            assertTrue(leader.group.log().startOffset() > 0);
+
+            Member back = replaceFiles(cluster, LocalCluster.JOINER);
+            write(cluster, "end");
+            assertSame(leader, back);
+            Path state = nodeRoot(LocalCluster.JOINER).resolve("state");
+            assertTrue(Files.isSameFile(begun, state.resolve("1.pack")));
+            assertEquals(-1, Files.mismatch(first, state.resolve("1.pack")));
+            assertEquals(-1, Files.mismatch(second, state.resolve("2.pack")));
+        }
+    }
+
+    @Test
+    void packsThatAreDamagedOnTheLeaderAreReportedThereAndLeftOut() throws Exception {
+        try (LocalCluster cluster = cluster(Long.MAX_VALUE).startAll()) {
+            Member leader = cluster.leader();
+            Path zeroed = addPack(leader, "1.pack", 1_000);
+            var unused = addPack(leader, "2.pack", 2_000);
+            unused = addPack(leader, "3.pack", 3_000);
+            outOfReach(cluster, 5);
+            Files.write(zeroed, new byte[1_000]);
+            Files.delete(newestSnapshot(cluster, leader).resolve("state/2.pack"));
+
+            join(cluster);
+            Member back = replaceFiles(cluster, LocalCluster.JOINER);
+            write(cluster, "end");
+            assertSame(leader, back);
+            assertEquals(
+                    Set.of("1.pack", "2.pack"),
+                    Set.copyOf(leader.group.snapshots().takeDamagedPacks()));
+            assertEquals(
+                    Set.of("3.pack", "texts"),
+                    Set.of(Objects.requireNonNull(nodeRoot(LocalCluster.JOINER)
+                            .resolve("state")
+                            .toFile()
+                            .list())));
+        }
+    }
+
+    /** A snapshot is complete only with the log of its replica, and another leader may have had a shorter one. */
+    @Test
+    void aCopiedLogThatBeginsAfterTheLeadersIsCopiedAgain() throws Exception {
+        try (LocalCluster cluster = cluster(Long.MAX_VALUE).startAll()) {
+            outOfReach(cluster, 5);
+            CommitLog log = cluster.leader().group.log();
+            InstallDirectory directory =
+                    new InstallDirectory(Files.createDirectories(nodeRoot(LocalCluster.JOINER)), cluster.group());
+            try (CommitLog copied = CommitLog.open(
+                    directory.logDisk(), cluster.options(cluster.group(), 0).log(), Runnable::run)) {
+                copied.reset(Objects.requireNonNull(log.pointAfter(log.firstIndex() - 1)));
+            }
+
             join(cluster);
             Member back = replaceFiles(cluster, LocalCluster.JOINER);
             write(cluster, "end");

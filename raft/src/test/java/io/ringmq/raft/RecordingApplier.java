@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ final class RecordingApplier implements LogApplier, ReplicaState {
 
     volatile int featureLevel = 1;
     volatile History.Identity identity = History.Identity.NONE;
+
+    /** The packs that each checkpoint links. */
+    final List<Path> packs = new CopyOnWriteArrayList<>();
 
     static final int TIMEOUT_S = 90;
     /** The polling interval for conditions of which this object is not notified. */
@@ -92,6 +96,9 @@ final class RecordingApplier implements LogApplier, ReplicaState {
     public synchronized void checkpoint(Path directory) {
         try {
             Files.createDirectory(directory);
+            for (Path pack : packs) {
+                Files.createLink(directory.resolve(String.valueOf(pack.getFileName())), pack);
+            }
             Files.writeString(directory.resolve("texts"), lastIndex + "\n" + String.join("\n", texts));
         } catch (IOException e) {
             throw new AssertionError(e);

@@ -71,6 +71,29 @@ class SnapshotTest {
     }
 
     @Test
+    void aReplicaThatHasAppliedNothingSinceItsStartCanTruncateItsLogAndRestart() throws Exception {
+        try (LocalCluster cluster = cluster().startAll()) {
+            proposeToAll(cluster, "one");
+            RecordingApplier before = cluster.member(0).applier;
+            cluster.up().forEach(cluster::kill);
+            Member alone = cluster.start(0, before.restarted());
+            Polling.until("a truncated log", () -> {
+                alone.group.snapshots().truncateLog();
+                return alone.group.log().firstIndex() > before.lastIndex();
+            });
+
+            assertEquals(
+                    before.texts(),
+                    RecordingApplier.from(root.resolve("node0/snapshots/%020d/state".formatted(before.lastIndex())))
+                            .texts());
+            cluster.kill(alone);
+            assertEquals(
+                    cluster.peers(),
+                    cluster.start(0, before.restarted()).group.status().members());
+        }
+    }
+
+    @Test
     void aLeaseThatOutlivesItsGroupDeletesNoLaterSnapshot() throws Exception {
         try (LocalCluster cluster = cluster().startAll()) {
             proposeToAll(cluster, "one");

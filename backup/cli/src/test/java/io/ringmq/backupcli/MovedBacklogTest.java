@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,6 +205,50 @@ class MovedBacklogTest {
         }
         node.backup("restore --topic orders --as back").ok();
         assertEquals(range(0, sent), numbers(node, "back"));
+    }
+
+    @Test
+    void aPurgeIsUndoneByAnEarlierPointAndHoldsAtALaterOne() throws IOException {
+        write(5);
+        int purged = sent;
+        Instant before = node.awaitPoints("a");
+        try (Admin admin = node.admin()) {
+            var unused = admin.topics().purge("orders");
+            write(5);
+            Instant after = node.awaitPoints("a");
+            unused = admin.topics().purge("orders");
+            admin.topics().delete("orders");
+            var unusedTime = node.awaitPoints("a");
+
+            node.backup("restore --topic orders --as early --at " + before).ok();
+            assertEquals(range(0, purged), numbers(node, "early"));
+            node.backup("restore --topic orders --as late --at " + after).ok();
+            assertEquals(range(purged, sent), numbers(node, "late"));
+            node.backup("restore --topic orders --as empty").fails(1, "before an earlier deletion or purge");
+        }
+    }
+
+    @Test
+    void aPointAfterAGapHasTheBacklogFromWithinIt() throws IOException {
+        write(1);
+        node.close();
+        node.set("backupWhenDiskFull=gap");
+        node.makeDiskTooFull();
+        node.start(1);
+        Path away = Files.move(dir.resolve("backup"), dir.resolve("away"));
+        write(8);
+        Instant within = Clock.systemUTC().instant();
+        write(4);
+        Files.move(away, dir.resolve("backup"));
+        var unused = node.awaitPoints("a");
+
+        assertTrue(points().holes().get(0).recorded());
+        try (TestNode restored = node("new")) {
+            restored.backup("restore --at " + within).fails(1, "which retention deleted before their upload");
+            restored.backup("restore").ok();
+            start(restored);
+            assertEquals(range(0, sent), numbers(restored, "orders"));
+        }
     }
 
     @Test

@@ -219,6 +219,11 @@ final class RingStorage implements ReplicaState, AutoCloseable {
         store.checkpoint(copy);
     }
 
+    @Override
+    public Runnable beginCheckpoint(Path copy) {
+        return store.beginCheckpoint(copy);
+    }
+
     /** Closes the store without a final flush, since the log has everything. */
     @Override
     public void close() {

@@ -24,6 +24,7 @@ import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Pack;
 import io.ringmq.broker.state.ResultSink;
 import io.ringmq.broker.state.RetainedTopic;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.raft.snapshot.Manifest;
@@ -58,7 +59,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -220,6 +223,58 @@ class StoredFormatTest {
                         Objects.requireNonNull(state.pops().inFlight(queue, 0)).deliveries());
                 assertNull(lite.topic(group.parent(), "unread").cursor(group));
             }
+        });
+    }
+
+    /**
+     * The same data at feature level 6. The group {@code stopped} needs the last six messages of {@code backlog}, which are only in a pack.
+     * The topics {@code early} and {@code late} were purged twice, with a dismissal in between, and have a broadcasting reader. The state on
+     * disk has that of {@code early}, and only the log has that of {@code late}.
+     */
+    @Test
+    void readsTheDataOfFormat8() throws IOException {
+        read("data-format-8.zip", (state, stored) -> {
+            SharedState shared = state.shared();
+            assertEquals(FeatureLevel.LEVEL_6, shared.featureLevel());
+            assertEquals(4, shared.minOffset("backlog", 0));
+            List<QueueEntry> backlog = shared.read("backlog", 0, 4, MESSAGES);
+            assertEquals(
+                    IntStream.range(4, 10).mapToObj(number -> "body " + number).toList(),
+                    MessageLayout.readAll(stored.read(backlog)).stream()
+                            .map(message -> StandardCharsets.UTF_8
+                                    .decode(message.body())
+                                    .toString())
+                            .toList());
+            long position = backlog.get(0).physicalOffset();
+            assertTrue(Objects.requireNonNull(shared.packs().from(position)).from() <= position);
+            assertEquals(
+                    position,
+                    shared.messagesWithKey("backlog", "key-4", 0, Long.MAX_VALUE, Long.MAX_VALUE, 1)
+                            .get(0)
+                            .physicalOffset());
+            assertEquals(
+                    backlog.stream().mapToLong(QueueEntry::sizeBytes).sum(),
+                    shared.queues().bytesFrom("backlog", 0, 0));
+            assertTrue(shared.retention().release().releasedBefore() > position);
+
+            assertEquals(
+                    List.of(3L, 3L),
+                    Stream.of("early", "late")
+                            .map(topic -> shared.minOffset(topic, 0))
+                            .toList());
+            assertEquals(
+                    List.of("stopped early PURGE 2", "stopped late PURGE 2"),
+                    shared.retention().losses().list().stream()
+                            .map(loss ->
+                                    loss.group() + " " + loss.topic() + " " + loss.reason() + " " + loss.messages())
+                            .sorted()
+                            .toList());
+            assertEquals(
+                    List.of("early-listeners", "late-listeners"),
+                    shared.retention().readers().stream()
+                            .filter(RetentionCommand.Reader::broadcasts)
+                            .map(RetentionCommand.Reader::group)
+                            .toList());
         });
     }
 

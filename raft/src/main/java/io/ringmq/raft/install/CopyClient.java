@@ -72,6 +72,16 @@ final class CopyClient implements AutoCloseable {
         await(send(CopyOffer.DAMAGED, 0, 0));
     }
 
+    /** Lets the source verify a pack, which it repairs if need be, and returns whether it was intact. */
+    boolean verifyPack(String name) throws IOException, InterruptedException {
+        return await(send(CopyOffer.DAMAGED_PACK + name, 0, 0)).getEof();
+    }
+
+    /** Lets the source delete its log during this session. */
+    void releaseLog() throws IOException, InterruptedException {
+        await(send(CopyOffer.RELEASE, 0, 0));
+    }
+
     /** Ends the session, so that the source releases its resources. */
     void end() throws IOException, InterruptedException {
         await(send(CopyOffer.CLOSE, 0, 0));

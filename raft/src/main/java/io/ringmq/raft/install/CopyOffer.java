@@ -26,6 +26,8 @@ import java.nio.ByteBuffer;
  *  GROUP/log            session    first index  at most   complete frames from this entry on; eof: up to the snapshot's
  *  GROUP/state/NAME     session    byte         at most   part of a file of the snapshot; eof: up to its end
  *  GROUP/damaged        session    0            0         checksum mismatch in the copy: verify the snapshot
+ *  GROUP/damaged/NAME   session    0            0         verify this pack; eof: it is intact
+ *  GROUP/release        session    0            0         the session needs no log; only if the snapshot has packs
  *  GROUP/close          session    0            0         the session ends
  *  GROUP/entries        0          first index  at most   complete frames from this entry on; needs no session
  * </pre>
@@ -42,6 +44,8 @@ record CopyOffer(long session, ChainPoint logStart, Manifest manifest) {
     static final String LOG = "log";
     static final String STATE = "state/";
     static final String DAMAGED = "damaged";
+    static final String DAMAGED_PACK = "damaged/";
+    static final String RELEASE = "release";
     static final String CLOSE = "close";
     static final String ENTRIES = "entries";
 

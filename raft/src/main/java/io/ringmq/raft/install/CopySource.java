@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves this replica's log and state to replicas that copy them. While a session is open, neither its snapshot nor the
- * log that it still has to read is deleted. A session that is idle for {@value #IDLE_SECONDS} s expires. Thread-safe.
+ * log that it still has to read is deleted, unless it releases that log. A session that is idle for {@value #IDLE_SECONDS} s expires. Thread-safe.
  */
 public final class CopySource implements AutoCloseable {
 
@@ -99,9 +99,13 @@ public final class CopySource implements AutoCloseable {
             if (resource.startsWith(CopyOffer.STATE)) {
                 return state(session, resource.substring(CopyOffer.STATE.length()), request);
             }
+            if (resource.startsWith(CopyOffer.DAMAGED_PACK)) {
+                return verifyPack(session, resource.substring(CopyOffer.DAMAGED_PACK.length()));
+            }
             return switch (resource) {
                 case CopyOffer.LOG -> log(session, request);
                 case CopyOffer.DAMAGED -> handleDamage(session);
+                case CopyOffer.RELEASE -> releaseLog(session);
                 case CopyOffer.CLOSE -> close(request.getReaderId());
                 default -> throw new CopyRefusedException("'" + resource + "' is nothing that can be copied");
             };
@@ -215,6 +219,19 @@ public final class CopySource implements AutoCloseable {
         if (!files.verify(session.manifest)) {
             takeSnapshot.run();
         }
+        return response(true, ByteString.EMPTY);
+    }
+
+    private GetFileResponse verifyPack(Session session, String name) throws IOException {
+        Manifest.StateFile pack = session.manifest.files().stream()
+                .filter(file -> file.isPack() && file.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CopyRefusedException("the snapshot has no pack '" + name + "'"));
+        return response(files.verifyPack(session.manifest, pack), ByteString.EMPTY);
+    }
+
+    private synchronized GetFileResponse releaseLog(Session session) {
+        session.lease.close();
         return response(true, ByteString.EMPTY);
     }
 

@@ -16,9 +16,11 @@ import io.ringmq.store.commitlog.FlushMode;
 import io.ringmq.store.commitlog.FrameInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the leader still has the bytes of the missing entries, they are appended as entries while the group keeps
  * running. If not, or if this replica is empty, the log and state are copied to a separate directory and then replace
- * the replica's own.
+ * the replica's own. Packs can be far larger than the log, so they are copied first, in rounds during which the leader may
+ * delete its log. Each round continues with the leader's newest snapshot.
  */
 public final class ReplicaCopier implements SnapshotInstaller.Copier {
 
@@ -41,6 +44,9 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
 
     /** A copy is forced in small steps, because the forces of other rings on the same disk queue behind it. */
     private static final int FORCE_EVERY_BYTES = 4 << 20;
+
+    /** A round ends with the first file after this time. Until then, the leader keeps the packs that it has replaced. */
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String group;
     private final CopyTarget target;
@@ -97,18 +103,46 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
     }
 
     private boolean copy(Endpoint peer, CopyClient leader) throws IOException, InterruptedException {
-        CopyOffer offer = leader.open();
-        boolean replacing = false;
-        if (!hasSnapshotEntry(offer.manifest())) {
-            replacing = install != null && mustReplace(offer);
-            if (install != null && replacing) {
-                replace(leader, offer, install.directory());
-            } else {
+        CopyOffer offer = install == null ? leader.open() : copyPacks(leader, install.directory());
+        boolean replacing = install != null && mustReplace(offer);
+        if (install != null && replacing) {
+            replace(leader, offer, install.directory());
+        } else {
+            if (install != null) {
+                install.directory().discard();
+            }
+            if (!hasSnapshotEntry(offer.manifest())) {
                 catchUp(peer, leader, offer);
             }
         }
         leader.end();
         return replacing;
+    }
+
+    /** Copies the state until one round has taken all that was left of it, and returns the offer of the next session. */
+    private CopyOffer copyPacks(CopyClient leader, InstallDirectory directory)
+            throws IOException, InterruptedException {
+        CopyOffer offer = leader.open();
+        for (boolean isDone = false;
+                !isDone
+                        && mustReplace(offer)
+                        && offer.manifest().files().stream().anyMatch(Manifest.StateFile::isPack);
+                offer = leader.open()) {
+            LOG.info(
+                    "Group {}: copying the packs of the snapshot at index {}",
+                    group,
+                    offer.manifest().index());
+            leader.releaseLog();
+            directory.begin(offer.manifest());
+            long startNanos = environment.nanoClock().getAsLong();
+            Iterator<Manifest.StateFile> files = offer.manifest().files().iterator();
+            while (files.hasNext() && environment.nanoClock().getAsLong() - startNanos < ROUND_NANOS) {
+                copyFile(leader, directory, files.next());
+            }
+            isDone = !files.hasNext();
+            leader.end();
+        }
+        return offer;
     }
 
     private boolean hasSnapshotEntry(Manifest manifest) {
@@ -118,7 +152,8 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
 
     private boolean mustReplace(CopyOffer offer) {
         long applied = target.appliedPoint().index();
-        return applied == 0 || applied < offer.logStart().index();
+        return !hasSnapshotEntry(offer.manifest())
+                && (applied == 0 || applied < offer.logStart().index());
     }
 
     private void catchUp(Endpoint peer, CopyClient leader, CopyOffer offer) throws IOException, InterruptedException {
@@ -191,13 +226,30 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
                 manifest.stateBytes(),
                 offer.logStart().endOffset());
         directory.begin(manifest);
+        // The log comes first, because the leader can delete what has been copied of it.
+        copyLog(leader, offer, directory);
         for (Manifest.StateFile file : manifest.files()) {
             copyFile(leader, directory, file);
         }
-        copyLog(leader, offer, directory);
     }
 
+    /** Copies a file, unless it is a pack that is damaged on the leader. The state then fetches its messages from any replica. */
     private void copyFile(CopyClient leader, InstallDirectory directory, Manifest.StateFile file)
+            throws IOException, InterruptedException {
+        try {
+            if (!directory.isFinished(file)) {
+                receiveFile(leader, directory, file);
+            }
+        } catch (IOException e) {
+            if (!file.isPack() || leader.verifyPack(file.name())) {
+                throw e;
+            }
+            LOG.warn("Group {}: the pack {} is damaged on the leader, and is left out of the copy", group, file.name());
+            directory.discard(file);
+        }
+    }
+
+    private void receiveFile(CopyClient leader, InstallDirectory directory, Manifest.StateFile file)
             throws IOException, InterruptedException {
         long copied = directory.copiedBytes(file);
         while (copied < file.sizeBytes()) {
@@ -214,7 +266,9 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
         try {
             directory.finish(file);
         } catch (SnapshotException e) {
-            leader.reportDamage();
+            if (!file.isPack()) {
+                leader.reportDamage();
+            }
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -226,9 +280,15 @@ public final class ReplicaCopier implements SnapshotInstaller.Copier {
             ChainPoint end = log.pointAfter(log.lastIndex());
             if (end == null
                     || end.index() == 0
-                    || end.index() < offer.logStart().index()) {
+                    || end.index() < offer.logStart().index()
+                    // The snapshot may lack the packs of what another leader had deleted.
+                    || log.start().index() > offer.logStart().index()) {
                 log.reset(offer.logStart());
                 end = offer.logStart();
+            }
+            if (log.startOffset() < offer.logStart().endOffset()) {
+                log.truncatePrefix(Math.min(end.index(), offer.logStart().index() + 1) + 1);
+                log.deleteSegmentsBefore(offer.logStart().endOffset());
             }
             if (end.index() < offer.manifest().index()) {
                 receive(leader, offer, end, forcingSink(log));

@@ -143,25 +143,30 @@ public final class SnapshotFiles {
     }
 
     /** Returns the time when the newest snapshot was finished, by the file system's clock, or null if there is none. */
-    public synchronized @Nullable Instant newestTakenAt() {
-        if (newest == null) {
+    public @Nullable Instant newestTakenAt() {
+        Manifest current = newest;
+        if (current == null) {
             return null;
         }
-        Path manifest = directory(newest.index()).resolve(MANIFEST);
+        Path manifest = directory(current.index()).resolve(MANIFEST);
         try {
             return Files.getLastModifiedTime(manifest).toInstant();
         } catch (IOException e) {
+            if (!current.equals(newest)) {
+                return newestTakenAt();
+            }
             LOG.warn("Cannot determine the age of {}", manifest, e);
             return null;
         }
     }
 
     /**
-     * Starts a new snapshot, and returns the directory for its state, which does not exist yet.
+     * Starts a new snapshot, and returns the directory for its state, which does not exist yet. It takes no lock, because
+     * the deletion of a snapshot with many packs would hold up the apply thread.
      *
      * @throws IOException if the disk fails
      */
-    public synchronized Path begin(long index) throws IOException {
+    public Path begin(long index) throws IOException {
         Path directory = unfinishedPath(index);
         FileTree.delete(directory);
         FileTree.createDirectory(directory);

@@ -50,6 +50,12 @@ public record SnapshotOptions(
          * data.
          */
         void checkpoint(Path directory);
+
+        /** Like {@link #checkpoint}, but returns the work that another thread can do while further entries are applied. */
+        default Runnable beginCheckpoint(Path directory) {
+            checkpoint(directory);
+            return () -> {};
+        }
     }
 
     /**

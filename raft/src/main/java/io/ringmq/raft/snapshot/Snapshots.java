@@ -17,6 +17,14 @@ public interface Snapshots {
      */
     CompletableFuture<Long> take();
 
+    /**
+     * Takes a step towards a newest snapshot that has all applied entries, and then makes them unreadable for Raft. This is for a
+     * replica that applies nothing, so that {@link #take} would never release them. Repeat the call until the log is truncated.
+     */
+    default void truncateLog() {
+        var unused = take();
+    }
+
     /** Returns the newest snapshot on disk, or null. */
     @Nullable
     Manifest newest();

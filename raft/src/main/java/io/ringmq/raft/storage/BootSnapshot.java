@@ -43,7 +43,7 @@ public final class BootSnapshot {
      * @return null for a state that starts empty
      * @throws IllegalStateException if neither the log nor the snapshot has the term and configuration at that index
      */
-    static @Nullable SnapshotMeta at(CommitLog log, long appliedIndex, @Nullable Manifest newest) {
+    public static @Nullable SnapshotMeta at(CommitLog log, long appliedIndex, @Nullable Manifest newest) {
         long index = index(appliedIndex, newest);
         if (index == 0) {
             return null;

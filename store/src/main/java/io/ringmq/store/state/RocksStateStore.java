@@ -312,18 +312,36 @@ public final class RocksStateStore implements StateStore {
 
     @Override
     public void checkpoint(Path copy) {
-        flush();
-        call("checkpoint", () -> {
-            try (Checkpoint checkpoint = Checkpoint.create(rocks.db())) {
-                checkpoint.createCheckpoint(copy.toString());
-            }
-            return null;
-        });
+        beginCheckpoint(copy).run();
+    }
+
+    /**
+     * Writes a {@link #checkpoint} without the {@link #files}, and returns the task that links those of this moment. That takes long if
+     * there are many, so any thread may run it, before the next checkpoint.
+     */
+    public Runnable beginCheckpoint(Path copy) {
         try {
-            files.link(directory, copy);
+            files.pin();
+            flush();
+            call("checkpoint", () -> {
+                try (Checkpoint checkpoint = Checkpoint.create(rocks.db())) {
+                    checkpoint.createCheckpoint(copy.toString());
+                }
+                return null;
+            });
         } catch (IOException e) {
-            throw new StateStoreException("cannot link the packs of the state into " + copy, e);
+            throw new StateStoreException("cannot delete obsolete packs of the state", e);
+        } catch (RuntimeException e) {
+            files.unpin();
+            throw e;
         }
+        return () -> {
+            try {
+                files.link(directory, copy);
+            } catch (IOException e) {
+                throw new StateStoreException("cannot link the packs of the state into " + copy, e);
+            }
+        };
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.store.disk.NioDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -105,6 +106,27 @@ class RocksStateStoreTest extends StateStoreContract {
             assertEquals(7, opened.appliedIndex());
             assertArrayEquals(key(7), opened.get(Family.OFFSETS, key(1)));
         }
+    }
+
+    @Test
+    void aCheckpointThatIsFinishedLaterHasThePacksOfItsBeginning() throws IOException {
+        StateFiles files = store().files();
+        addPack(files, "replaced.pack");
+        addPack(files, "kept.pack");
+        Path copy = directory.resolve("checkpoint");
+        Runnable rest = ((RocksStateStore) store()).beginCheckpoint(copy);
+        addPack(files, "later.pack");
+        files.delete("replaced.pack");
+        assertEquals(List.of("kept.pack", "later.pack"), files.list());
+
+        rest.run();
+        assertEquals(List.of("kept.pack", "replaced.pack"), new StateFiles(new NioDisk(copy)).list());
+        assertEquals(1, Files.getAttribute(copy.resolve("replaced.pack"), "unix:nlink"));
+    }
+
+    private static void addPack(StateFiles files, String name) throws IOException {
+        files.begin().close();
+        files.commit(name);
     }
 
     /** Whichever byte is flipped, no wrong data is read, and detected damage is remembered for the next process. */

@@ -7,6 +7,8 @@ import io.ringmq.client.admin.Admin;
 import io.ringmq.client.admin.GroupOptions;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicOptions;
+import io.ringmq.client.consumer.ConsumeOutcome;
+import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.producer.Message;
 import io.ringmq.client.producer.Producer;
@@ -66,6 +68,7 @@ class StoredFormatFixtureIT {
                         .withBrokerKey("accessControl", "permissive"))) {
             LocalCluster cluster = harness.cluster();
             writeTopicsWithRetentions(cluster);
+            writeBacklog(cluster);
             writeRowsThatOutlastTheLog(cluster);
             cluster.createTopic(TOPIC, QUEUES);
             StockClient stock = harness.stock(StockVersion.V5_5_0);
@@ -79,9 +82,11 @@ class StoredFormatFixtureIT {
             writeRecordsOfTables(cluster);
             writeRecordsOfHistories(cluster);
             writeRecordsOfLiteTopics(cluster, "chats");
+            writeRecordsOfRetention(cluster, "early");
             restore(cluster);
             writeRecordsOfLiteTopics(cluster, "jobs");
             writeRecordsOfTheArchive(cluster);
+            writeRecordsOfRetention(cluster, "late");
             // Do not flush, so that opening the data applies the records after the last snapshot.
             cluster.kill(0);
             Path data = dataDir(cluster, 0);
@@ -118,9 +123,7 @@ class StoredFormatFixtureIT {
     private static void writeRecordsOfTables(LocalCluster cluster) {
         cluster.createTopic("locks", 1, "+cleanup.policy=COMPACTION");
         try (Tables tables = tables(cluster);
-                Admin admin = Admin.builder()
-                        .nameservers(cluster.spec().namesrvAddress())
-                        .build();
+                Admin admin = admin(cluster);
                 Reader reader = Reader.builder()
                         .nameservers(cluster.spec().namesrvAddress())
                         .topic("prices")
@@ -174,9 +177,7 @@ class StoredFormatFixtureIT {
     private static void writeRecordsOfLiteTopics(LocalCluster cluster, String parent) {
         String group = parent + "-readers";
         RawLiteClient client = new RawLiteClient(cluster, group, parent);
-        try (Admin admin = Admin.builder()
-                        .nameservers(cluster.spec().namesrvAddress())
-                        .build();
+        try (Admin admin = admin(cluster);
                 Producer producer = producer(cluster)) {
             admin.topics().createLite(parent, TopicOptions.none());
             admin.groups().create(group, GroupOptions.none().withLiteParent(parent));
@@ -212,12 +213,54 @@ class StoredFormatFixtureIT {
         }
     }
 
+    private static Admin admin(LocalCluster cluster) {
+        return Admin.builder()
+                .nameservers(cluster.spec().namesrvAddress())
+                .timeout(TIMEOUT)
+                .build();
+    }
+
+    /** Sends ten messages, of which a stopped group has finished four. */
+    private static void writeBacklog(LocalCluster cluster) {
+        cluster.createTopic("backlog", 1);
+        try (Admin admin = admin(cluster);
+                Producer producer = producer(cluster)) {
+            IntStream.range(0, 10)
+                    .forEach(number -> producer.send(
+                            Message.of("backlog", "body " + number).withKeys("key-" + number)));
+            admin.groups().create("stopped");
+            admin.groups().reset("stopped", "backlog", ResetTarget.offset("ring-0", 0, 4));
+        }
+    }
+
+    /** Purges a topic twice, dismisses the first loss, and leaves a broadcasting reader. */
+    private static void writeRecordsOfRetention(LocalCluster cluster, String topic) {
+        cluster.createTopic(topic, 1);
+        try (Admin admin = admin(cluster);
+                Producer producer = producer(cluster)) {
+            producer.send(Message.of(topic, "dismissed"));
+            admin.groups().reset("stopped", topic, ResetTarget.earliest());
+            admin.topics().purge(topic);
+            admin.losses().dismiss(admin.losses().list(null, topic));
+            List.of("first", "second").forEach(body -> producer.send(Message.of(topic, body)));
+            admin.topics().purge(topic);
+        }
+        try (PushConsumer unused = PushConsumer.builder()
+                .nameservers(cluster.spec().namesrvAddress())
+                .group(topic + "-listeners")
+                .subscribe(topic, "*")
+                .broadcast()
+                .listener(message -> ConsumeOutcome.CONSUMED)
+                .start()) {
+            // The leader looks for readers every ten seconds.
+            cluster.await().pause(Duration.ofSeconds(25));
+        }
+        new AdminTool(cluster).untilDone("verify");
+    }
+
     private static void writeRecordsOfTheArchive(LocalCluster cluster) {
         cluster.createTopic("gone", 1, "+ringmq.retention=36500d");
-        try (Admin admin = Admin.builder()
-                        .nameservers(cluster.spec().namesrvAddress())
-                        .timeout(TIMEOUT)
-                        .build();
+        try (Admin admin = admin(cluster);
                 Producer producer = producer(cluster)) {
             admin.settings().change(Map.of("maxLogBytes", "unlimited"));
             List.of("orders", "clicks", "gone").forEach(topic -> producer.send(Message.of(topic, "last")));

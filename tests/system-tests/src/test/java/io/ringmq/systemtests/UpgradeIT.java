@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -46,7 +47,7 @@ class UpgradeIT {
     private static final Release WITH_LITE_TOPICS =
             new Release("9f15e5c", 5, "release 0.4.0, feature levels 1 to 5", "release 0.4.0, feature levels 1 to 5");
 
-    static final int LATEST_LEVEL = 5;
+    static final int LATEST_LEVEL = 6;
     private static final String THIS_BUILD = "release " + VERSION + ", feature levels 1 to " + LATEST_LEVEL;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SENDS_OF_A_STEP = 200;
@@ -113,11 +114,15 @@ class UpgradeIT {
                 if (release.level >= WITH_TABLES.level) {
                     load.addTables(WorkloadOptions.light(), new Random(2));
                 }
-                Upgrade upgrade = new Upgrade(release, old, current, new AdminTool(current), load);
+                UpgradedBacklog backlog = release.equals(WITH_LITE_TOPICS) ? new UpgradedBacklog(current) : null;
+                Upgrade upgrade = new Upgrade(release, old, current, new AdminTool(current), load, backlog);
                 upgrade.mixed();
                 upgrade.upgradeAndRollBack();
                 upgrade.upgradePermanently();
                 load.finish();
+                if (backlog != null) {
+                    backlog.assertIsMoved();
+                }
             } finally {
                 current.killAll();
             }
@@ -145,7 +150,13 @@ class UpgradeIT {
     }
 
     /** Two views of the same cluster, which differ in the release that they start nodes with. */
-    private record Upgrade(Release earlier, LocalCluster old, LocalCluster current, AdminTool admin, Workload load) {
+    private record Upgrade(
+            Release earlier,
+            LocalCluster old,
+            LocalCluster current,
+            AdminTool admin,
+            Workload load,
+            @Nullable UpgradedBacklog backlog) {
         void mixed() throws IOException {
             lead(0);
             restart(2, current);
@@ -189,6 +200,9 @@ class UpgradeIT {
             List.of(0, 1).forEach(node -> restart(node, current));
             String advice = earlier.needsFinalize() ? "; raft-admin finalize raises it to " + LATEST_LEVEL : "";
             assertTrue(admin.run("status").out().contains("feature level " + earlier.level + advice + "\n"));
+            if (backlog != null) {
+                backlog.assertKeepsItsSegment();
+            }
             List.of(2, 1, 0).forEach(node -> restart(node, old));
             restartNameserver(old);
         }
@@ -278,6 +292,9 @@ class UpgradeIT {
             awaitSends();
             admin.untilDone("status");
             admin.untilDone("verify");
+            if (backlog != null) {
+                backlog.assertComplete();
+            }
             assertEquals(List.of(), current.deadNodes());
         }
     }

@@ -114,8 +114,10 @@ final class LogCleaner {
                 view.packs().tidy();
             }
             group.snapshots().takeDamagedPacks().forEach(view.packs()::suspect);
-            if (needsCopy(own)) {
-                makeRoomForCopy(own);
+            DiskReport ofLeader = leadersDisk();
+            // If the leader has deleted the log that this replica lacks, a copy will replace all its files.
+            if (ofLeader != null && own.log().end() < ofLeader.log().start()) {
+                makeRoomForCopy(own, ofLeader);
                 return IDLE;
             }
             isWorking = advance(own, startMs);
@@ -260,32 +262,44 @@ final class LogCleaner {
         close();
     }
 
-    /** Returns whether the leader has deleted the log that this replica lacks, so that a copy will replace all its files. */
-    private boolean needsCopy(DiskReport own) {
+    private @Nullable DiskReport leadersDisk() {
         RaftPeer leader = group.leader();
-        DiskReport ofLeader = leader == null
+        return leader == null
                 ? null
                 : group.membership()
                         .introductions()
                         .known()
                         .getOrDefault(leader, Introduction.NONE)
                         .disk();
-        return ofLeader != null && own.log().end() < ofLeader.log().start();
     }
 
-    /** Deletes the old files if the copy does not fit beside them. Their messages count as damaged, in case the copy never arrives. */
-    private void makeRoomForCopy(DiskReport own) throws IOException {
+    /**
+     * Deletes the old files if the copy does not fit beside them. Their messages count as damaged, in case the copy never arrives.
+     * The packs go last, because the copy may link them.
+     */
+    private void makeRoomForCopy(DiskReport own, DiskReport ofLeader) throws IOException {
+        if (ofLeader.log().sizeBytes() <= own.untilFullBytes()) {
+            return;
+        }
+        close();
         CommitLog log = group.log();
-        if (own.watermark() == Watermark.FULL
-                && (view.packs().sizeBytes() > 0 || log.startOffset() < log.deletableBefore())) {
+        if (view.retention().isActive()) {
+            view.packs().giveUpFrom(log.startOffset());
+        }
+        if (log.deletableBefore() + log.segmentBytes() < log.endOffset()) {
+            group.snapshots().truncateLog();
+        }
+        if (log.startOffset() < log.deletableBefore()) {
             LOG.warn(
-                    "ring {}: this replica is too far behind and its disk is full, so it deletes its old messages to make room for a copy",
+                    "ring {}: this replica is too far behind, so it deletes its old log to make room for a copy",
                     group.name());
-            close();
-            if (view.retention().isActive()) {
-                view.packs().discard(log.startOffset());
-            }
+
             boolean unused = segments.delete(log.endOffset());
+        } else if (own.watermark() == Watermark.FULL && view.packs().sizeBytes() > 0) {
+            LOG.warn(
+                    "ring {}: this replica is too far behind and its disk is full, so it deletes its packs to make room for a copy",
+                    group.name());
+            view.packs().discard(log.startOffset());
         }
     }
 

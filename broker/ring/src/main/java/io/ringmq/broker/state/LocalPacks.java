@@ -252,10 +252,17 @@ public final class LocalPacks {
         packedFrom = position;
     }
 
+    /** Like {@link #coverFrom}, but durably, so that the log can be deleted without packs. Its messages then count as damaged. */
+    public void giveUpFrom(long logStart) {
+        if (logStart < packedFrom) {
+            coverFrom(logStart);
+            store.flush();
+        }
+    }
+
     /** Empties and deletes all packs, which frees their space although a snapshot links them. Their messages count as damaged from then on. */
     public void discard(long logStart) throws IOException {
-        coverFrom(logStart);
-        store.flush();
+        giveUpFrom(logStart);
         for (LocalPack pack : remove(0, Long.MAX_VALUE)) {
             try (DiskFile file = files.open(pack.name())) {
                 file.truncate(0);
