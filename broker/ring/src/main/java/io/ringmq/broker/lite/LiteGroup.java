@@ -1,5 +1,6 @@
 package io.ringmq.broker.lite;
 
+import io.ringmq.broker.state.LiteProgress.Published;
 import io.ringmq.broker.state.Invariant;
 import io.ringmq.broker.state.PayloadReader;
 import io.ringmq.broker.state.PayloadWriter;
@@ -52,6 +53,7 @@ public final class LiteGroup {
     volatile long messages;
 
     volatile long subscriptions;
+    volatile Published published = new Published(0, true);
     private long lagInEntry;
     private long messagesInEntry;
 
@@ -132,6 +134,11 @@ public final class LiteGroup {
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply thread writes
     void addSubscriptions(int more) {
         subscriptions += more;
+    }
+
+    /** Called when the store has everything that has been applied, with the end of the parent. */
+    void publish(long end) {
+        published = new Published(awaitsSweep() ? startPosition : end, end > startPosition && parent.messages > messages);
     }
 
     byte[] key() {

@@ -1,5 +1,6 @@
 package io.ringmq.broker.lite;
 
+import java.util.HashSet;
 import io.ringmq.broker.state.Invariant;
 import io.ringmq.broker.state.StateKeys;
 import io.ringmq.store.state.Family;
@@ -36,6 +37,7 @@ final class LiteRows {
     private Map<ByteBuffer, byte[]> unwritten = new HashMap<>();
 
     private final Set<LiteParent> changedParents = new LinkedHashSet<>();
+    private final Set<LiteParent> changedInRun = new HashSet<>();
     private final Set<LiteGroup> changedGroups = new LinkedHashSet<>();
     private final Map<Subscriber, Long> lowestTurns = new LinkedHashMap<>();
     private final Map<LiteGroup, Long> lowestPositions = new HashMap<>();
@@ -277,13 +279,14 @@ final class LiteRows {
             group.endOfEntry();
             batch.put(Family.LITE, group.key(), group.encode());
         }
-        changedParents.clear();
+        changedInRun.addAll(changedParents);
+ changedParents.clear();
         changedGroups.clear();
     }
 
-    /** Lets readers find the keys of the run, and reports each subscriber for which a lite topic has become ready. */
-    void published(Consumer<Subscriber> ready) {
-        if (unwritten.isEmpty()) {
+    /** Lets readers find the keys of the run, and then reports each changed parent, and each subscriber for which a lite topic has become ready. */
+    void published(Consumer<LiteParent> changed, Consumer<Subscriber> ready) {
+        if (unwritten.isEmpty() && changedInRun.isEmpty()) {
             return;
         }
         unwritten = new HashMap<>();
@@ -292,6 +295,8 @@ final class LiteRows {
         List<Subscriber> woken = List.copyOf(lowestTurns.keySet());
         lowestPositions.clear();
         lowestTurns.clear();
-        woken.forEach(ready);
+        changedInRun.forEach(changed);
+changedInRun.clear();
+woken.forEach(ready);
     }
 }

@@ -102,6 +102,12 @@ public final class LiteState implements StatePart {
                     (key, value) -> subscriptions.register(Subscriber.decode(group, key, value)));
         }
         parent.groupsChanged();
+        publish(parent);
+    }
+
+    private void publish(LiteParent parent) {
+        long end = shared.maxOffset(parent.name(), LiteTopics.QUEUE_ID);
+        parent.groups.values().forEach(group -> group.publish(end));
     }
 
     private void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
@@ -155,7 +161,8 @@ public final class LiteState implements StatePart {
             StateBatch batch, Topic topic, StoredMessageFields message, ByteBuffer payload, AppendedMessage appended) {
         LiteParent parent = Objects.requireNonNull(parents.get(message.topic()));
         String name = message.properties().liteTopic();
-        if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) == null) {
+        rows.changed(parent);
+if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) == null) {
             rows.change(batch, parent, name, row -> {
                 row.lastSendMs = shared.time().ofRecord(message.storeTimestampMs());
                 return rows.append(batch, parent, row, appended.queueOffset());
@@ -337,6 +344,7 @@ public final class LiteState implements StatePart {
             boolean wasWildcard = group.settings.isWildcard();
             group.settings = config.lite();
             if (wasWildcard != config.lite().isWildcard()) {
+shared.retention().changed(batch, group.parent().name());
                 concernsAllRows(group);
             }
             return;
@@ -433,7 +441,7 @@ public final class LiteState implements StatePart {
 
     @Override
     public void published() {
-        rows.published(readyListener);
+        rows.published(this::publish, readyListener);
         subscriptions.published(evictionListener);
         if (needsSweep) {
             needsSweep = false;

@@ -169,6 +169,11 @@ public final class LiteView {
         }
 
         @Override
+        public Published published() {
+            return group.published;
+        }
+
+        @Override
         public long firstUnfinished() {
             long end = end();
             return Math.min(

@@ -187,13 +187,13 @@ final class Needs {
                 && (view.hasExpired(group, topic) || (TopicNames.isRetry(topic) && hasExpired(group)));
         Kind kind = (expired && !subscribes) ? Kind.EXPIRED : profile == null ? Kind.STOPPED : Kind.CONNECTED;
         LiteProgress lite = view.liteProgress(group, topic);
-        needs.add(new Need(
-                group,
-                kind,
-                queueId -> lite != null
-                        ? lite.firstUnfinished()
-                        : view.lag(group, topic, queueId).offset()));
-        if (lite != null && lite.unconsumed() > lite.lag()) {
+        if (lite == null) {
+            needs.add(new Need(group, kind, queueId -> view.lag(group, topic, queueId).offset()));
+            return;
+        }
+        LiteProgress.Published published = lite.published();
+        needs.add(new Need(group, kind, queueId -> Math.min(published.end(), lite.firstUnfinished())));
+        if (published.hasUnsubscribed()) {
             // The group may yet subscribe to the other lite topics.
             needs.add(new Need(Holder.NOBODY, Kind.UNREAD, young));
         }

@@ -10,6 +10,17 @@ public interface LiteProgress {
     /** Returns the parent's offset of the oldest message that counts towards {@link #lag}, or else the parent's end. */
     long firstUnfinished();
 
+    /**
+     * What the other methods were certain to see at the end of the last run. They may miss what has been applied since.
+     *
+     * @param end the parent's offset before which {@link #firstUnfinished} misses nothing
+     * @param hasUnsubscribed whether there were messages in lite topics to which the group had never subscribed
+     */
+    record Published(long end, boolean hasUnsubscribed) {}
+
+    /** Read this before {@link #firstUnfinished}, to which a subscription moves messages. */
+    Published published();
+
     /** Returns the unfinished messages of the lite topics to which the group has subscribed at some time. */
     long lag();
 

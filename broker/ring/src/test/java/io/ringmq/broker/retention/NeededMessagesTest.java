@@ -1,5 +1,7 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.broker.lite.LiteCommand;
+import io.ringmq.broker.state.ResultSink;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -154,6 +156,18 @@ class NeededMessagesTest {
                         .filter(loss -> loss.reason() == LossBody.Reason.LITE_EXPIRATION)
                         .map(LossBody::messages)
                         .toList());
+    }
+
+    @Test
+    void aLiteTopicIsNeededWhileItsFirstSubscriptionIsBeingApplied() {
+        LiteRing lite = new LiteRing(site.ring, Entry.LEADER);
+        lite.send("a1");
+        long heldBytes = site.storage(LiteRing.PARENT).topics().get(0).heldBytes();
+        var subscribe = new LiteCommand.Subscribe(lite.parent().id(), LiteRing.GROUP, "client", LiteCommand.Action.ADD, LiteCommand.Start.PROGRESS, 0, List.of("a"));
+        io.ringmq.broker.state.Entry.of(site.view().appliedIndex() + 1, site.log().endOffset(), List.of(subscribe.toRecord()))
+                .applyTo(site.ring.parts(), ResultSink.NONE);
+        assertTrue(heldBytes > 0);
+        assertEquals(heldBytes, site.storage(LiteRing.PARENT).topics().get(0).heldBytes());
     }
 
     @Test
