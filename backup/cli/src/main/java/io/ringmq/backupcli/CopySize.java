@@ -21,6 +21,7 @@ record CopySize(long bytes, boolean isMeasured) {
         LongAdder local = new LongAdder();
         for (int queueId : state.usedQueues(topic)) {
             long first = Math.max(state.minOffset(topic, queueId), state.firstInLog(topic, queueId));
+            first = state.orKept(topic, queueId, first, kept -> kept.first(0));
             ring.read(
                     topic,
                     queueId,

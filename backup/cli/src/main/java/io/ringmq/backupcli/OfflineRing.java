@@ -11,6 +11,7 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
 import io.ringmq.broker.state.ArchiveCommand.QueueStart;
+import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.broker.state.PopProgress;
 import io.ringmq.broker.state.QueueSpan;
 import io.ringmq.broker.state.Records;
@@ -136,8 +137,7 @@ final class OfflineRing implements AutoCloseable {
             Topic topic = spans.get(0).topic();
             String name = topic.config().name();
             Map<Integer, QueueSpan> fronts = new TreeMap<>();
-            spans.forEach(
-                    span -> fronts.put(span.queueId(), span.startingAt(state().firstInLog(name, span.queueId()))));
+            spans.forEach(span -> fronts.put(span.queueId(), span.startingAt(firstLocal(name, span.queueId()))));
             append(new RetentionCommand.Trim(
                             name,
                             topic.id(),
@@ -160,14 +160,22 @@ final class OfflineRing implements AutoCloseable {
                         consumer,
                         LossBody.Reason.PURGE,
                         spans.stream()
-                                .mapToLong(span -> Math.max(
-                                        0,
-                                        span.to()
-                                                - Math.max(
-                                                        span.from(), firstUnconsumed(consumer, topic, span.queueId()))))
+                                .mapToLong(span -> unconsumed(consumer, topic, span))
                                 .sum()))
                 .filter(lost -> lost.messages() > 0)
                 .toList();
+    }
+
+    private long unconsumed(String consumer, String topic, QueueSpan span) {
+        LiteProgress lite = state().liteProgress(consumer, topic);
+        long from =
+                Math.max(state().firstInLog(topic, span.queueId()), firstUnconsumed(consumer, topic, span.queueId()));
+        return lite == null ? Math.max(0, span.to() - from) : lite.lagBetween(span.from(), span.to());
+    }
+
+    /** Returns the first offset of a queue that is in the log or a local pack. */
+    private long firstLocal(String topic, int queueId) {
+        return state().orKept(topic, queueId, state().firstInLog(topic, queueId), kept -> kept.first(0));
     }
 
     private void append(ProposedRecord record) {
@@ -294,7 +302,8 @@ final class OfflineRing implements AutoCloseable {
 
     boolean isEmpty(String topic) {
         return Arrays.stream(state().usedQueues(topic))
-                .allMatch(queueId -> state().queues().start(topic, queueId) >= state().maxOffset(topic, queueId));
+                .allMatch(queueId -> state().queues().start(topic, queueId) >= state().maxOffset(topic, queueId)
+                        && state().keptSize(topic, queueId, 0, Long.MAX_VALUE).messages() == 0);
     }
 
     private long count(String topic) {
@@ -310,9 +319,9 @@ final class OfflineRing implements AutoCloseable {
     /** Passes the messages of a queue from an offset on to a consumer, holding one at a time. */
     void read(String topic, int queueId, long fromOffset, Consumer<WireMessage> consumer) {
         List<QueueSpan> gaps = missing(topic, queueId);
-        long next = state().firstReadable(topic, queueId, fromOffset);
+        long next = state().firstWithKept(topic, queueId, fromOffset);
         while (next < state().maxOffset(topic, queueId)) {
-            List<QueueEntry> entries = state().read(topic, queueId, next, ENTRIES_PER_READ);
+            List<QueueEntry> entries = state().readWithKept(topic, queueId, next, ENTRIES_PER_READ);
             if (entries.isEmpty()) {
                 return;
             }
@@ -320,7 +329,7 @@ final class OfflineRing implements AutoCloseable {
                     .filter(entry -> gaps.stream()
                             .noneMatch(gap -> gap.from() <= entry.queueOffset() && entry.queueOffset() < gap.to()))
                     .forEach(entry -> consumer.accept(MessageLayout.read(messages.read(List.of(entry)))));
-            next = state().firstReadable(
+            next = state().firstWithKept(
                             topic, queueId, entries.get(entries.size() - 1).queueOffset() + 1);
         }
     }
@@ -329,6 +338,7 @@ final class OfflineRing implements AutoCloseable {
     long logBytes(String topic) {
         long bytes = 0;
         for (int queueId : state().usedQueues(topic)) {
+            bytes += state().keptSize(topic, queueId, 0, Long.MAX_VALUE).bytes();
             List<QueueEntry> entries =
                     state().read(topic, queueId, state().firstInLog(topic, queueId), ENTRIES_PER_READ);
             while (!entries.isEmpty()) {

@@ -7,13 +7,16 @@ import io.ringmq.broker.state.SharedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * The offsets at which a queue that is not compacted has messages. An archive can have gaps, which a copy closes.
  *
+ * @param kept gives the offsets of the single messages that a parent of lite topics has before its start
  * @param ranges ascending and not empty
  */
-record ReadableOffsets(List<Range> ranges) {
+record ReadableOffsets(Supplier<LongStream> kept, List<Range> ranges) {
     record Range(long first, long end) {}
 
     static ReadableOffsets of(SharedState state, String topic, int queueId) {
@@ -31,19 +34,29 @@ record ReadableOffsets(List<Range> ranges) {
             ranges.add(new Range(continues ? ranges.remove(ranges.size() - 1).first : first, end));
             first = state.firstReadable(topic, queueId, end);
         }
-        return new ReadableOffsets(ranges);
+        long min = state.minOffset(topic, queueId);
+        return new ReadableOffsets(
+                () -> LongStream.iterate(
+                        state.firstWithKept(topic, queueId, 0),
+                        offset -> offset < min,
+                        offset -> state.firstWithKept(topic, queueId, offset + 1)),
+                ranges);
     }
 
     /** Returns the number of messages at or after an offset. */
     long countFrom(long offset) {
-        return ranges.stream()
-                .mapToLong(range -> Math.max(0, range.end - Math.max(range.first, offset)))
-                .sum();
+        return kept.get().filter(each -> each >= offset).count()
+                + ranges.stream()
+                        .mapToLong(range -> Math.max(0, range.end - Math.max(range.first, offset)))
+                        .sum();
     }
 
     /** Returns the offset of the message that has a number of others before it, or empty if there is none. */
     OptionalLong offsetAfter(long messages) {
-        long left = messages;
+        long left = messages - kept.get().count();
+        if (left < 0) {
+            return kept.get().skip(messages).findFirst();
+        }
         for (Range range : ranges) {
             if (left < range.end - range.first) {
                 return OptionalLong.of(range.first + left);
@@ -65,6 +78,9 @@ record ReadableOffsets(List<Range> ranges) {
             rest.add(new Range(first, range.end));
         }
         return new ReadableOffsets(
+                () -> kept.get()
+                        .filter(offset ->
+                                spans.stream().noneMatch(span -> span.from() <= offset && offset < span.to())),
                 rest.stream().filter(range -> range.first < range.end).toList());
     }
 }

@@ -12,6 +12,7 @@ import io.ringmq.backup.store.FileObjectStore;
 import io.ringmq.backup.store.ObjectStore;
 import io.ringmq.broker.state.LocalPack;
 import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.GroupOptions;
 import io.ringmq.client.admin.ResetTarget;
 import io.ringmq.client.admin.TopicOptions;
 import io.ringmq.client.producer.Message;
@@ -19,6 +20,9 @@ import io.ringmq.client.producer.Producer;
 import io.ringmq.raft.Polling;
 import io.ringmq.raft.snapshot.Manifest;
 import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.server.inspect.LiteQueries;
+import io.ringmq.server.inspect.RecordJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -249,6 +253,50 @@ class MovedBacklogTest {
             start(restored);
             assertEquals(range(0, sent), numbers(restored, "orders"));
         }
+    }
+
+    @Test
+    void aParentIsRestoredWithTheMessagesThatItKeepsBeforeItsStart() throws IOException {
+        try (Admin admin = node.admin();
+                Producer producer = node.producer()) {
+            admin.topics().createLite("chat", TopicOptions.none());
+            admin.groups().create("agents", GroupOptions.none().withLiteParent("chat"));
+            for (int i = 0; i < 50; i++) {
+                if (i % 5 == 0) {
+                    producer.send(Message.of(
+                                    "chat", ByteBuffer.allocate(4).putInt(sent).array())
+                            .withKeys("k" + sent++)
+                            .withLiteTopic("left"));
+                    moveAgents("left", 0);
+                }
+                producer.send(Message.of(
+                                "chat",
+                                ByteBuffer.allocate(740 << 10).putInt(-1).array())
+                        .withLiteTopic("busy"));
+                moveAgents("busy", Long.MAX_VALUE);
+            }
+            Polling.until(
+                    "the start has passed the lite topic",
+                    () -> admin.topics().describe("chat").queues().get(0).firstOffset() > 0);
+        }
+        Instant at = node.awaitPoints("a");
+        node.backup("verify").ok();
+        try (TestNode restored = node("new")) {
+            restored.backup("restore").ok();
+            start(restored);
+            try (Admin admin = restored.admin()) {
+                assertEquals(1, admin.messages().byKey("chat", "k0").size());
+            }
+        }
+        node.backup("restore --topic chat --as back --at " + at).ok();
+        assertEquals(
+                range(0, sent),
+                numbers(node, "back").stream().filter(number -> number >= 0).toList());
+    }
+
+    private void moveAgents(String liteTopic, long offset) throws IOException {
+        node.call(RecordJson.request(
+                RequestCode.RESET_LITE_TOPIC, new LiteQueries.Reset("agents", "chat", liteTopic, offset)));
     }
 
     @Test

@@ -23,6 +23,12 @@ import io.ringmq.client.reader.Reader;
 import io.ringmq.client.route.ClientException;
 import io.ringmq.raft.FreePorts;
 import io.ringmq.raft.Polling;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.ClientOptions;
+import io.ringmq.remoting.transport.EventLoops;
+import io.ringmq.remoting.transport.HandlerTable;
+import io.ringmq.remoting.transport.RemotingClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,6 +148,17 @@ final class TestNode implements AutoCloseable {
                 return false;
             }
         });
+    }
+
+    /** Sends a request that the SDK does not have to the first ring, and requires success. */
+    void call(Command request) throws IOException {
+        String port = Files.readString(file).replaceAll("(?s).*\\nrings=[^:]*:(\\d+).*", "$1");
+        try (EventLoops loops = new EventLoops("test", 1);
+                RemotingClient client = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops)) {
+            Command response = client.invoke("127.0.0.1:" + port, request, TIMEOUT.toMillis())
+                    .join();
+            assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
+        }
     }
 
     /** Sets the rings for the next start. */

@@ -42,7 +42,7 @@ record BacklogRows(
                 topic,
                 queueId -> deadLetters || topic.equals(TopicNames.CHECKED_TOO_OFTEN)
                         ? new DeadLetterMarks(view, topic, queueId).openBelow(droppedBelow(topic, queueId))
-                        : droppedFrom(topic, queueId, 0));
+                        : droppedWithKept(topic, queueId, 0));
         return new BacklogBody(
                 topic,
                 BacklogBody.TOPIC_ROW,
@@ -119,12 +119,20 @@ record BacklogRows(
         if (lite != null) {
             // The group may yet subscribe to the lite topics that it has never read.
             long from = lite.unconsumed() > lite.lag() ? 0 : lite.firstUnfinished();
-            return Math.min(lite.unconsumed(), droppedFrom(topic, queueId, from));
+            return Math.min(lite.unconsumed(), droppedWithKept(topic, queueId, from));
         }
         Lag lag = view.lag(group, topic, queueId);
         return lag.messages() == 0
                 ? 0
                 : Math.min(counts.lag(group, topic, lag), droppedFrom(topic, queueId, lag.next()));
+    }
+
+    private long droppedWithKept(String topic, int queueId, long offset) {
+        long kept = view.kept(topic, queueId) == null
+                ? 0
+                : view.keptSize(topic, queueId, offset, droppedBelow(topic, queueId))
+                        .messages();
+        return kept + droppedFrom(topic, queueId, offset);
     }
 
     private long droppedFrom(String topic, int queueId, long offset) {

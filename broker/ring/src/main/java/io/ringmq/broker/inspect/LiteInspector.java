@@ -139,7 +139,9 @@ final class LiteInspector {
 
     /** A message that only the archive has counts as old as the first one in the log. */
     private long ageMs(String parent, long position) {
-        long inLog = Math.max(position, ring.view().firstInLog(parent, LiteTopics.QUEUE_ID));
+        long inLog = position < ring.view().minOffset(parent, LiteTopics.QUEUE_ID)
+                ? ring.view().firstWithKept(parent, LiteTopics.QUEUE_ID, position)
+                : Math.max(position, ring.view().firstInLog(parent, LiteTopics.QUEUE_ID));
         long nowMs = ring.runtime().clock().millis();
         return Math.max(
                 0,

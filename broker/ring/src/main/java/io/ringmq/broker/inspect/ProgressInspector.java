@@ -190,7 +190,10 @@ final class ProgressInspector {
                 headMs == null ? null : Math.max(0, nowMs - headMs),
                 activity.stillMs(group, topic, queueId, leaderMs),
                 oldestMs == null ? 0 : arrivedSince(topic, queueId, oldestMs),
-                position.messages > 0 && !view.isCompacted(topic) && offset < view.firstInLog(topic, queueId),
+                position.messages > 0
+                        && !view.isCompacted(topic)
+                        && offset >= view.minOffset(topic, queueId)
+                        && offset < view.firstInLog(topic, queueId),
                 lock == null ? null : lock.owner(),
                 position.messages == 0 ? null : batch(topic, queueId, offset));
     }

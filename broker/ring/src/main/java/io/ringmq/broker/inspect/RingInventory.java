@@ -43,7 +43,6 @@ import io.ringmq.server.inspect.QueryResults.OffsetResets;
 import io.ringmq.server.inspect.QueryResults.QueueLag;
 import io.ringmq.server.inspect.QueryResults.QueueSpan;
 import io.ringmq.server.inspect.QueryResults.TopicSubscription;
-import io.ringmq.store.queue.Boundary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -460,8 +459,8 @@ final class RingInventory {
         Map<Integer, Long> targets = new HashMap<>();
         IntStream.range(0, config.readQueues())
                 .filter(queue -> queueId == null || queue == queueId)
-                .forEach(queue ->
-                        targets.put(queue, target(topic, queue, query.timeMs(), queueId == null ? null : offset)));
+                .forEach(queue -> targets.put(
+                        queue, target(group, topic, queue, query.timeMs(), queueId == null ? null : offset)));
         return new OffsetResets(new ResetPlan(view, counts.get(), group, topic, targets)
                 .moves().stream()
                         .map(move -> {
@@ -473,12 +472,12 @@ final class RingInventory {
                         .toList());
     }
 
-    private long target(String topic, int queue, long timeMs, @Nullable Long offset) {
+    private long target(String group, String topic, int queue, long timeMs, @Nullable Long offset) {
         long end = view.maxOffset(topic, queue);
         if (offset != null) {
             return Math.max(0, Math.min(offset, end));
         }
-        return timeMs < 0 ? end : view.offsetByTimestamp(topic, queue, timeMs, Boundary.LOWER);
+        return timeMs < 0 ? end : view.resetOffset(group, topic, queue, timeMs);
     }
 
     private String existing(String group) {

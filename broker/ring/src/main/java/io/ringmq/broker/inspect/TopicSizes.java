@@ -39,7 +39,9 @@ final class TopicSizes {
                 return null;
             }
             readBytes += LOOKUP_BYTES;
-            bytes += view.queues().bytesFrom(name, queue, 0) + (view.isCompacted(name) ? rowBytes(name, queue) : 0);
+            bytes += view.queues().bytesFrom(name, queue, 0)
+                    + view.keptSize(name, queue, 0, Long.MAX_VALUE).bytes()
+                    + (view.isCompacted(name) ? rowBytes(name, queue) : 0);
         }
         return bytes;
     }

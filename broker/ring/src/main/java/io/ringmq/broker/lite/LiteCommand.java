@@ -1,10 +1,12 @@
 package io.ringmq.broker.lite;
 
 import io.ringmq.broker.state.ApplyResult;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.PayloadReader;
 import io.ringmq.broker.state.PayloadWriter;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.StateCommand;
+import io.ringmq.store.queue.QueueEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *  LITE_SUBSCRIBE  version 1, parent id 4, group text, client id text, action 1, start, ring time 8, names
  *  LITE_RESET      version 1, parent id 4, group text, name text, start
  *  LITE_SWEEP      version 1, parent text, parent id 4, first position 8, expired before 8, swept change 8, names
+ *  LITE_KEEP       version 1, parent text, parent id 4, step 1, walk 8, argument 8,
+ *                  count 4, { name text, position 8, count 4, { position, entry: varints } * count } * count
  *
  *  start  kind 1, number 8
  *  names  count 4, { name text } * count
@@ -166,6 +170,63 @@ public sealed interface LiteCommand extends StateCommand {
                     payload,
                     in -> new Sweep(
                             in.getText(), in.getInt(), in.getLong(), in.getLong(), in.getLong(), readNames(in)));
+        }
+    }
+
+    /**
+     * A step of a {@link KeepWalk}. The result is {@code Applied}, or {@code Skipped} if the parent is gone, another walk has begun, or a reset is on its way through the lite topics.
+     *
+     * @param argument see {@link Step}
+     */
+    record Keep(String parent, int parentId, Step step, long walk, long argument, List<Part> parts)
+            implements LiteCommand {
+        /** The ordinals are stored. */
+        public enum Step {
+            /** Sets the goal to the argument.  */
+            BEGIN,
+            /** Applies the parts. It is skipped if the parent has changed since the revision in the argument. */
+            CONTINUE,
+            /** Lets the queue's start rise to the goal. */
+            END
+        }
+
+        /** Removes the messages of a lite topic before a position, and keeps the following ones as far as they have entries. */
+        public record Part(String name, long fromPosition, List<QueueEntry> entries) {}
+
+        @Override
+        public byte type() {
+            return RecordType.LITE_KEEP;
+        }
+
+        @Override
+        @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the log format
+        public void write(PayloadWriter out) {
+            out.putText(parent)
+                    .putInt(parentId)
+                    .putByte(step.ordinal())
+                    .putLong(walk)
+                    .putLong(argument)
+                    .putInt(parts.size());
+            for (Part part : parts) {
+                out.putText(part.name).putLong(part.fromPosition).putInt(part.entries.size());
+                part.entries.forEach(entry -> KeptMessages.writeEntry(entry, out.putVarLong(entry.queueOffset())));
+            }
+        }
+
+        static Keep decode(ByteBuffer payload) {
+            return PayloadReader.readVersioned(
+                    "LITE_KEEP",
+                    payload,
+                    in -> new Keep(
+                            in.getText(),
+                            in.getInt(),
+                            constant(Step.values(), in),
+                            in.getLong(),
+                            in.getLong(),
+                            in.getList(() -> new Part(
+                                    in.getText(),
+                                    in.getLong(),
+                                    in.getList(() -> KeptMessages.readEntry(in.getVarLong(), in))))));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.ringmq.broker.lite;
 
-import io.ringmq.broker.state.LiteProgress.Published;
 import io.ringmq.broker.state.Invariant;
+import io.ringmq.broker.state.LiteProgress.Published;
 import io.ringmq.broker.state.PayloadReader;
 import io.ringmq.broker.state.PayloadWriter;
 import io.ringmq.broker.state.ScanFloor;
@@ -138,7 +138,8 @@ public final class LiteGroup {
 
     /** Called when the store has everything that has been applied, with the end of the parent. */
     void publish(long end) {
-        published = new Published(awaitsSweep() ? startPosition : end, end > startPosition && parent.messages > messages);
+        published =
+                new Published(awaitsSweep() ? startPosition : end, end > startPosition && parent.messages > messages);
     }
 
     byte[] key() {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  *  key                                  value
  *  'C', group 8, subscriber 8           see Subscriber
  *  'G', group 8                         see LiteGroup
- *  'M', name, 0, offset 8               the position of that message 8
+ *  'M', name, 0, offset 8               the position of that message 8, and its size 4 if it is kept
  *  'N', name                            see LiteTopic
  *  'P'                                  see LiteParent
  *  'R', group 8, subscriber 8, turn 8   the name of a lite topic that is ready: it has unread messages and no batch

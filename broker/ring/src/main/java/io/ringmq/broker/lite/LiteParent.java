@@ -1,5 +1,6 @@
 package io.ringmq.broker.lite;
 
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.PayloadReader;
 import io.ringmq.broker.state.PayloadWriter;
 import io.ringmq.broker.state.StateCommand;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parent topic with its totals and its groups. Only the apply thread modifies it; any thread may read it. The stored
@@ -41,6 +43,11 @@ public final class LiteParent {
     /** The number of the last change that a sweep has carried to every row. */
     volatile long sweptChange;
 
+    /** The ring times before which this node, as the leader, begins no {@link KeepWalk} for either purpose. They are not replicated. */
+    volatile long nextKeepMs;
+
+    volatile long nextRemovalMs;
+
     private long lastNumber;
 
     LiteParent(Topic topic) {
@@ -54,6 +61,15 @@ public final class LiteParent {
 
     public String name() {
         return topic.config().name();
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    @Nullable
+    KeptMessages kept() {
+        return topic.kept();
     }
 
     /** Returns the number of lite topics that have messages. */
@@ -81,6 +97,11 @@ public final class LiteParent {
         names += moreNames;
         messages += moreMessages;
         bytes += moreBytes;
+    }
+
+    /** Returns whether a change to a group has yet to reach some rows. */
+    boolean awaitsSweep() {
+        return lastChange > sweptChange;
     }
 
     void swept(long change) {

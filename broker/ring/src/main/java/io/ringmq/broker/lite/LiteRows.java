@@ -1,8 +1,11 @@
 package io.ringmq.broker.lite;
 
-import java.util.HashSet;
 import io.ringmq.broker.state.Invariant;
+import io.ringmq.broker.state.KeptMessages;
+import io.ringmq.broker.state.PayloadWriter;
+import io.ringmq.broker.state.RetentionState;
 import io.ringmq.broker.state.StateKeys;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
@@ -10,6 +13,7 @@ import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,9 +33,13 @@ final class LiteRows {
     /** A trim of more messages deletes a range. Many deleted ranges would slow every read of the store. */
     static final int MAX_SINGLE_DELETIONS = 256;
 
+    /** The most kept messages that one trim removes. */
+    static final int MAX_KEPT_DELETIONS = 2_000;
+
     private static final byte[] DELETED = new byte[0];
 
     private final StateStore store;
+    private final RetentionState retention;
 
     /** The rows and positions of this run, which the store does not show yet. */
     private Map<ByteBuffer, byte[]> unwritten = new HashMap<>();
@@ -42,7 +50,8 @@ final class LiteRows {
     private final Map<Subscriber, Long> lowestTurns = new LinkedHashMap<>();
     private final Map<LiteGroup, Long> lowestPositions = new HashMap<>();
 
-    LiteRows(StateStore store) {
+    LiteRows(StateStore store, RetentionState retention) {
+        this.retention = retention;
         this.store = store;
     }
 
@@ -70,6 +79,7 @@ final class LiteRows {
         refresh(parent, after);
         T result = change.apply(after);
         settle(parent, before, after);
+        noteRewinds(batch, parent, before, after);
         updateKeys(batch, parent, before, after);
         byte[] value = after.bytes() == 0 ? null : after.encode();
         if (value != null && !Arrays.equals(stored, value)) {
@@ -127,8 +137,71 @@ final class LiteRows {
         return topic.end++;
     }
 
-    /** Removes the messages before an offset from a row that is being changed. */
+    /** Keeps the next message of a row that is being changed, and returns whether the entry was the right one for that. */
+    boolean keep(StateBatch batch, LiteParent parent, LiteTopic topic, QueueEntry entry) {
+        KeptMessages kept = Objects.requireNonNull(parent.kept());
+        long offset = topic.start + topic.kept();
+        // The replicas need not have a message before the start any more.
+        if (offset == topic.end
+                || positionAt(parent, topic, offset) != entry.queueOffset()
+                || entry.queueOffset() < kept.start()) {
+            return false;
+        }
+        put(
+                batch,
+                LiteKeys.message(parent.id(), topic.name(), offset),
+                new PayloadWriter()
+                        .putLong(entry.queueOffset())
+                        .putInt(entry.sizeBytes())
+                        .toBytes());
+        kept.add(batch, entry);
+        topic.keptEnd = offset + 1;
+        return true;
+    }
+
+    /** Returns how far one trim of a row gets towards an offset. */
+    static long reach(LiteTopic topic, long offset) {
+        return topic.kept() > MAX_KEPT_DELETIONS ? Math.min(offset, topic.start + MAX_KEPT_DELETIONS) : offset;
+    }
+
+    private void removeKept(StateBatch batch, LiteParent parent, LiteTopic topic, long end) {
+        KeptMessages kept = Objects.requireNonNull(parent.kept());
+        for (long offset = topic.start; offset < end; offset++) {
+            ByteBuffer value =
+                    ByteBuffer.wrap(Objects.requireNonNull(get(LiteKeys.message(parent.id(), topic.name(), offset))));
+            kept.remove(batch, value.getLong(), value.getInt());
+        }
+        kept.store(batch);
+        retention.keptRemoved();
+        topic.keptEnd = end == topic.keptEnd ? 0 : topic.keptEnd;
+    }
+
+    /** Stops the leader from deleting what it has found to be finished, if a cursor is new or has moved back to it. */
+    private void noteRewinds(StateBatch batch, LiteParent parent, LiteTopic before, LiteTopic after) {
+        KeptMessages kept = parent.kept();
+        if (kept == null) {
+            return;
+        }
+        for (Cursor cursor : after.cursors) {
+            Cursor old = before.cursor(cursor.group);
+            if (cursor.position != Cursor.NONE
+                    && cursor.position < kept.goal()
+                    && (old == null || cursor.offset < old.offset)) {
+                long next = Math.max(Math.max(cursor.offset, after.keptEnd), firstFrom(parent, after, kept.start()));
+                long position = next < after.end ? positionAt(parent, after, next) : KeptMessages.NONE;
+                if (position < kept.goal() || cursor.offset < after.keptEnd) {
+                    kept.neededFrom(batch, position);
+                    retention.changed(batch, parent.name());
+                }
+            }
+        }
+    }
+
+    /** Removes the messages before an offset, which must be within {@link #reach}, from a row that is being changed. */
     void trim(StateBatch batch, LiteParent parent, LiteTopic topic, long start) {
+        if (topic.kept() > 0 && start > topic.start) {
+            removeKept(batch, parent, topic, Math.min(start, topic.keptEnd));
+        }
         long position = start == topic.end ? Cursor.NONE : positionAt(parent, topic, start);
         if (start - topic.start > MAX_SINGLE_DELETIONS) {
             batch.deleteRange(
@@ -280,7 +353,7 @@ final class LiteRows {
             batch.put(Family.LITE, group.key(), group.encode());
         }
         changedInRun.addAll(changedParents);
- changedParents.clear();
+        changedParents.clear();
         changedGroups.clear();
     }
 
@@ -296,7 +369,7 @@ final class LiteRows {
         lowestPositions.clear();
         lowestTurns.clear();
         changedInRun.forEach(changed);
-changedInRun.clear();
-woken.forEach(ready);
+        changedInRun.clear();
+        woken.forEach(ready);
     }
 }

@@ -1,5 +1,6 @@
 package io.ringmq.broker.lite;
 
+import io.ringmq.broker.lite.LiteCommand.Keep;
 import io.ringmq.broker.lite.LiteCommand.Reset;
 import io.ringmq.broker.lite.LiteCommand.Subscribe;
 import io.ringmq.broker.lite.LiteCommand.Sweep;
@@ -14,6 +15,7 @@ import io.ringmq.broker.state.ApplyResult.Skipped;
 import io.ringmq.broker.state.ByteUsage;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.RecordType;
 import io.ringmq.broker.state.RetentionCommand;
@@ -71,7 +73,7 @@ public final class LiteState implements StatePart {
     private LiteState(StateStore store, SharedState shared) {
         this.store = store;
         this.shared = shared;
-        rows = new LiteRows(store);
+        rows = new LiteRows(store, shared.retention());
         subscriptions = new LiteSubscriptions(rows);
         view = new LiteView(store, shared, parents, groups);
     }
@@ -162,7 +164,7 @@ public final class LiteState implements StatePart {
         LiteParent parent = Objects.requireNonNull(parents.get(message.topic()));
         String name = message.properties().liteTopic();
         rows.changed(parent);
-if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) == null) {
+        if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) == null) {
             rows.change(batch, parent, name, row -> {
                 row.lastSendMs = shared.time().ofRecord(message.storeTimestampMs());
                 return rows.append(batch, parent, row, appended.queueOffset());
@@ -172,7 +174,7 @@ if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) =
 
     @Override
     public Set<Byte> recordTypes() {
-        return Set.of(RecordType.LITE_SUBSCRIBE, RecordType.LITE_RESET, RecordType.LITE_SWEEP);
+        return Set.of(RecordType.LITE_SUBSCRIBE, RecordType.LITE_RESET, RecordType.LITE_SWEEP, RecordType.LITE_KEEP);
     }
 
     @Override
@@ -180,6 +182,11 @@ if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) =
         return switch (record.type()) {
             case RecordType.LITE_SUBSCRIBE -> subscribe(batch, Subscribe.decode(record.payload()));
             case RecordType.LITE_RESET -> reset(batch, Reset.decode(record.payload()));
+            case RecordType.LITE_KEEP -> {
+                // A later entry may raise the start, which readers see before the store is written.
+                record.endRun();
+                yield keep(batch, Keep.decode(record.payload()));
+            }
             default -> sweep(batch, Sweep.decode(record.payload()));
         };
     }
@@ -226,14 +233,13 @@ if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) =
         for (String name : sweep.names()) {
             rows.change(batch, parent, name, topic -> {
                 boolean hasExpired = topic.lastSendMs < sweep.expiredBeforeMs();
+                KeptMessages kept = topic.kept() > 0 ? parent.kept() : null;
+                long first = rows.firstFrom(parent, topic, kept == null ? sweep.firstPosition() : kept.floor());
+                long start = LiteRows.reach(topic, hasExpired ? topic.end : first);
                 if (hasExpired && shared.retention().isActive()) {
-                    recordLosses(batch, parent, topic, rows.firstFrom(parent, topic, sweep.firstPosition()));
+                    recordLosses(batch, parent, topic, first, start);
                 }
-                rows.trim(
-                        batch,
-                        parent,
-                        topic,
-                        hasExpired ? topic.end : rows.firstFrom(parent, topic, sweep.firstPosition()));
+                rows.trim(batch, parent, topic, start);
                 return topic;
             });
         }
@@ -242,11 +248,52 @@ if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) =
         return new Applied(true);
     }
 
-    /** Records what the groups lose with an expired lite topic, from the first of its offsets that retention has left. */
-    private void recordLosses(StateBatch batch, LiteParent parent, LiteTopic topic, long first) {
+    private ApplyResult keep(StateBatch batch, Keep keep) {
+        LiteParent parent = parents.get(keep.parent());
+        if (parent == null || parent.id() != keep.parentId() || !isInTurn(parent, keep)) {
+            return new Skipped();
+        }
+        KeptMessages kept = shared.retention().keptOf(batch, parent.topic());
+        switch (keep.step()) {
+            case BEGIN -> kept.beginWalk(batch, keep.argument());
+            case CONTINUE -> {
+                keep.parts()
+                        .forEach(part ->
+                                rows.change(batch, parent, part.name(), topic -> keep(batch, parent, topic, part)));
+                kept.store(batch);
+            }
+            case END -> kept.endWalk(batch);
+        }
+        return new Applied(true);
+    }
+
+    private boolean isInTurn(LiteParent parent, Keep keep) {
+        KeptMessages kept = parent.kept();
+        long walk = kept == null ? 0 : kept.walk();
+        return shared.retention().isActive()
+                && !parent.awaitsSweep()
+                && switch (keep.step()) {
+                    case BEGIN -> keep.walk() == walk + 1;
+                    case CONTINUE ->
+                        kept != null
+                                && keep.walk() == walk
+                                && !shared.retention().hasChanged(parent.topic(), keep.argument());
+                    case END -> kept != null && keep.walk() == walk;
+                };
+    }
+
+    private boolean keep(StateBatch batch, LiteParent parent, LiteTopic topic, Keep.Part part) {
+        long first = rows.firstFrom(parent, topic, part.fromPosition());
+        rows.trim(batch, parent, topic, LiteRows.reach(topic, first));
+        return topic.start == first
+                && part.entries().stream().allMatch(entry -> rows.keep(batch, parent, topic, entry));
+    }
+
+    /** Records what the groups lose with a range of offsets of an expired lite topic. */
+    private void recordLosses(StateBatch batch, LiteParent parent, LiteTopic topic, long first, long end) {
         for (Cursor cursor : topic.cursors) {
             LiteGroup group = parent.groups.get(cursor.group);
-            long messages = topic.end - Math.max(first, cursor.offset);
+            long messages = end - Math.max(first, cursor.offset);
             if (group != null && messages > 0) {
                 shared.retention()
                         .losses()
@@ -344,7 +391,7 @@ if (message.queueId() == LiteTopics.QUEUE_ID && LiteTopics.reasonInvalid(name) =
             boolean wasWildcard = group.settings.isWildcard();
             group.settings = config.lite();
             if (wasWildcard != config.lite().isWildcard()) {
-shared.retention().changed(batch, group.parent().name());
+                mayNeedAll(batch, group);
                 concernsAllRows(group);
             }
             return;
@@ -364,9 +411,19 @@ shared.retention().changed(batch, group.parent().name());
         register(group);
         rows.changed(group);
         rows.changed(parent);
+        mayNeedAll(batch, group);
         if (group.settings.isWildcard()) {
             concernsAllRows(group);
         }
+    }
+
+    /** Stops the leader from deleting the messages from a group's start position on, until it has looked at them again. */
+    private void mayNeedAll(StateBatch batch, LiteGroup group) {
+        KeptMessages kept = group.parent().kept();
+        if (kept != null) {
+            kept.neededFrom(batch, group.startPosition);
+        }
+        shared.retention().changed(batch, group.parent().name());
     }
 
     /** Leaves a change of a group to the leader's sweep, or to whichever change reaches a row before it. */
@@ -390,6 +447,7 @@ shared.retention().changed(batch, group.parent().name());
             batches.discard(batch, group.name(), Batches.ALL);
             group.startPosition = commit.offset();
             group.epoch = group.parent().nextNumber();
+            mayNeedAll(batch, group);
             concernsAllRows(group);
         }
     }

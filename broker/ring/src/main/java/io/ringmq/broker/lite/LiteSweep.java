@@ -118,18 +118,23 @@ final class LiteSweep implements DeadlineScheduler.Source {
         List<LiteTopic> page = lite.topicsFrom(parent, after + '\0', PAGE_ROWS);
         List<String> names = new ArrayList<>();
         int passed = 0;
-        for (long work = 0; passed < page.size() && work < MAX_WORK; passed++) {
+        boolean repeats = false;
+        for (long work = 0; passed < page.size() && work < MAX_WORK && !repeats; passed++) {
             LiteTopic topic = page.get(passed);
-            boolean shrinks =
-                    topic.messages() > 0 && (topic.firstPosition < first || topic.lastSendMs < expiredBeforeMs);
+            boolean shrinks = topic.messages() > 0
+                    && ((topic.firstPosition < first && topic.kept() == 0) || topic.lastSendMs < expiredBeforeMs);
             if (shrinks || LiteRows.isStale(parent, topic)) {
                 names.add(topic.name());
-                work += ROW_WORK + (shrinks ? Math.min(topic.messages(), LiteRows.MAX_SINGLE_DELETIONS) : 0);
+                work += ROW_WORK
+                        + topic.kept()
+                        + (shrinks ? Math.min(topic.messages(), LiteRows.MAX_SINGLE_DELETIONS) : 0);
+                repeats = shrinks && LiteRows.reach(topic, topic.end) < topic.end;
             }
         }
+        passed -= repeats ? 1 : 0;
         String last = passed == page.size() && passed < PAGE_ROWS
                 ? null
-                : page.get(passed - 1).name();
+                : passed == 0 ? after : page.get(passed - 1).name();
         long swept = last == null && walk.change > parent.sweptChange ? walk.change : 0;
         Runnable advance = () -> {
             walk.after = last;

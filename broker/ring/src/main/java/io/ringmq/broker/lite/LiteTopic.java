@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * messages, subscribers or a batch in flight. Each reader decodes its own copy. The stored form consists of varints:
  *
  * <pre>
- *  version 1, start, end, position of the start, ring time of the last send, count, { cursor } * count
+ *  version 1, start, end, position of the start, ring time of the last send, count, { cursor } * count,
+ *  and if it has kept messages: their end
  * </pre>
  */
 public final class LiteTopic {
@@ -27,6 +28,10 @@ public final class LiteTopic {
     private final String name;
     long start;
     long end;
+
+    /** The messages before this offset are {@linkplain KeptMessages kept}. It is 0 if there are none. */
+    long keptEnd;
+
     long firstPosition = Cursor.NONE;
     long lastSendMs;
     final List<Cursor> cursors = new ArrayList<>(1);
@@ -50,6 +55,11 @@ public final class LiteTopic {
 
     long messages() {
         return end - start;
+    }
+
+    /** Returns the number of kept messages, which are the first ones. */
+    public long kept() {
+        return Math.max(0, keptEnd - start);
     }
 
     /** Returns the cursor of a group, or null if it has never subscribed. */
@@ -103,6 +113,7 @@ public final class LiteTopic {
         LiteTopic copy = new LiteTopic(name);
         copy.start = start;
         copy.end = end;
+        copy.keptEnd = keptEnd;
         copy.firstPosition = firstPosition;
         copy.lastSendMs = lastSendMs;
         cursors.forEach(cursor -> copy.cursors.add(cursor.copy()));
@@ -114,7 +125,7 @@ public final class LiteTopic {
         out.putVarLong(start).putVarLong(end).putVarLong(firstPosition).putVarLong(lastSendMs);
         out.putVarLong(cursors.size());
         cursors.forEach(cursor -> cursor.write(out));
-        return out.toBytes();
+        return (keptEnd > 0 ? out.putVarLong(keptEnd) : out).toBytes();
     }
 
     /** Decodes a row. A lite topic without one is empty. */
@@ -129,6 +140,7 @@ public final class LiteTopic {
         firstPosition = in.getVarLong();
         lastSendMs = in.getVarLong();
         cursors.addAll(Cursor.readList(in, Cursor::read));
+        keptEnd = in.hasMore() ? in.getVarLong() : 0;
         return this;
     }
 }

@@ -1,6 +1,8 @@
 package io.ringmq.broker.lite;
 
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.LiteProgress;
+import io.ringmq.broker.state.LiteProgress.Published;
 import io.ringmq.broker.state.ScanFloor;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StateKeys;
@@ -89,6 +91,20 @@ public final class LiteView {
     public long position(LiteParent parent, String name, long offset) {
         byte[] position = store.get(Family.LITE, LiteKeys.message(parent.id(), name, offset));
         return position == null ? Cursor.NONE : StateKeys.toLong(position);
+    }
+
+    /** Returns a lite topic's first offset from a given one on that is at or after a position, or else its end. */
+    long firstFrom(LiteParent parent, LiteTopic topic, long fromOffset, long position) {
+        long low = fromOffset;
+        for (long high = topic.firstPosition >= position ? low : topic.end; low < high; ) {
+            long middle = (low + high) >>> 1;
+            if (position(parent, topic.name(), middle) < position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** Returns the lite topics that are ready for a subscriber, those that have waited longest first. */
@@ -196,39 +212,31 @@ public final class LiteView {
 
         @Override
         public long lagBetween(long fromPosition, long toPosition) {
-            List<String> names = new ArrayList<>();
+            KeptMessages kept = group.parent().kept();
+            long[] topicsLeft = {group.awaitsSweep() ? -1 : MAX_COUNTED_TOPICS + (kept == null ? 0 : kept.entries())};
+            long[] messages = {0};
             KeyRange range = KeyRange.of(LiteRows.unfinishedKey(group, 0), LiteRows.unfinishedKey(group, toPosition));
-            store.scan(
-                    Family.LITE,
-                    range,
-                    StateStore.Direction.ASCENDING,
-                    (key, value) -> names.add(new String(value, StandardCharsets.US_ASCII))
-                            && names.size() <= MAX_COUNTED_TOPICS);
-            if (group.awaitsSweep() || names.size() > MAX_COUNTED_TOPICS) {
-                return Math.min(lag(), Math.max(0, toPosition - Math.max(fromPosition, firstUnfinished())));
-            }
-            long messages = 0;
-            for (String name : names) {
-                LiteTopic topic = topic(group.parent(), name);
-                Cursor cursor = topic.cursor(group);
-                messages += cursor == null
-                        ? 0
-                        : firstFrom(topic, cursor.offset, toPosition) - firstFrom(topic, cursor.offset, fromPosition);
-            }
-            return messages;
+            store.scan(Family.LITE, range, StateStore.Direction.ASCENDING, (key, value) -> {
+                messages[0] += lagBetween(
+                        topic(group.parent(), new String(value, StandardCharsets.US_ASCII)), fromPosition, toPosition);
+                return --topicsLeft[0] >= 0;
+            });
+            return topicsLeft[0] >= 0
+                    ? messages[0]
+                    : Math.min(lag(), Math.max(0, toPosition - Math.max(fromPosition, firstUnfinished())));
         }
 
-        private long firstFrom(LiteTopic topic, long fromOffset, long position) {
-            long low = fromOffset;
-            for (long high = topic.end; low < high; ) {
-                long middle = (low + high) >>> 1;
-                if (position(group.parent(), topic.name(), middle) < position) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
-            }
-            return low;
+        /** Counts the unfinished messages of a lite topic that exist between two positions. */
+        private long lagBetween(LiteTopic topic, long fromPosition, long toPosition) {
+            Cursor cursor = topic.cursor(group);
+            LiteParent parent = group.parent();
+            long from = topic.kept() > 0
+                    ? fromPosition
+                    : Math.max(fromPosition, shared.queues().start(parent.name(), LiteTopics.QUEUE_ID));
+            return cursor == null || from >= toPosition
+                    ? 0
+                    : firstFrom(parent, topic, cursor.offset, toPosition)
+                            - firstFrom(parent, topic, cursor.offset, from);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.ringmq.broker.message;
 
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
@@ -67,6 +68,10 @@ record MessageLiveness(RingView view, StoredMessages.PendingTimers timers) {
                 return entries.get(0).queueOffset();
             }
         }
-        return GONE;
+        KeptMessages kept = view.kept(topic, queueId);
+        List<QueueEntry> next = kept == null ? List.of() : kept.read(kept.firstFrom(physicalOffset), 1);
+        return next.isEmpty() || next.get(0).physicalOffset() != physicalOffset
+                ? GONE
+                : next.get(0).queueOffset();
     }
 }

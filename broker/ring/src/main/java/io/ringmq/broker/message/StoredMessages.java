@@ -290,7 +290,7 @@ public final class StoredMessages {
      */
     public @Nullable ByteBuffer inQueue(String topic, int queueId, long offset) {
         while (true) {
-            List<QueueEntry> entry = view.read(topic, queueId, offset, 1);
+            List<QueueEntry> entry = view.readWithKept(topic, queueId, offset, 1);
             try {
                 return entry.isEmpty() || entry.get(0).queueOffset() != offset ? null : read(entry);
             } catch (OffsetRemovedException e) {

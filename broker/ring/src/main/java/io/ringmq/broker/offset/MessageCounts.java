@@ -79,6 +79,12 @@ public final class MessageCounts {
         return logged + rows(new RowRange(new TopicQueue(topic, queueId), from, Math.min(to, firstInLog)), firstInLog);
     }
 
+    /** Like {@link #between}, but also counts the messages that are kept for lite topics before the start of the queue. */
+    public long withKept(String topic, int queueId, long fromOffset, long toOffset) {
+        return between(topic, queueId, fromOffset, toOffset)
+                + view.keptSize(topic, queueId, fromOffset, toOffset).messages();
+    }
+
     private long rows(RowRange rows, long firstInLog) {
         Long known = rows.fromOffset >= rows.toOffset ? Long.valueOf(0) : counted.get(rows);
         if (known != null) {
@@ -113,7 +119,8 @@ public final class MessageCounts {
         int queueId = lag.queueId();
         LiteProgress lite = view.liteProgress(group, topic);
         if (lite != null) {
-            return Math.min(lite.lag(), between(topic, queueId, lag.next(), lag.maxOffset()));
+            long from = lag.next() < view.minOffset(topic, queueId) ? 0 : lag.next();
+            return Math.min(lite.lag(), withKept(topic, queueId, from, lag.maxOffset()));
         }
         PopProgress popped = view.popProgress(group, topic, queueId);
         long messages = popped == null

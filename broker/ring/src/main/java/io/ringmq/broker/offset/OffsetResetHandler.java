@@ -17,7 +17,6 @@ import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Responder;
-import io.ringmq.store.queue.Boundary;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -167,11 +166,14 @@ public final class OffsetResetHandler {
     private long offsetAtTime(ResetOffsetHeader header, int queueId) {
         return header.timestampMs() < 0
                 ? view.maxOffset(header.topic(), queueId)
-                : view.offsetByTimestamp(header.topic(), queueId, header.timestampMs(), Boundary.LOWER);
+                : view.resetOffset(header.consumerGroup(), header.topic(), queueId, header.timestampMs());
     }
 
     private long requireInQueue(ResetOffsetHeader header, long offset) {
-        long min = view.isCompacted(header.topic()) ? 0 : view.minOffset(header.topic(), header.queueId());
+        long min = view.isCompacted(header.topic())
+                ? 0
+                : view.lag(header.consumerGroup(), header.topic(), header.queueId())
+                        .minOffset();
         long max = view.maxOffset(header.topic(), header.queueId());
         if (offset < min || offset > max) {
             throw new CommandException(

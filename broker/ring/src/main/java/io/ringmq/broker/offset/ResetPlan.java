@@ -92,8 +92,8 @@ public final class ResetPlan {
             long unconsumed = lite.unconsumed();
             // A lite topic to which the group has never subscribed may have the oldest message.
             long from = unconsumed > lite.lag() ? lag.minOffset() : lag.next();
-            long skipped = Math.min(unconsumed, counts.between(topic, queueId, from, to));
-            long after = counts.between(topic, queueId, to, lag.maxOffset());
+            long skipped = Math.min(unconsumed, counts.withKept(topic, queueId, from, to));
+            long after = counts.withKept(topic, queueId, to, lag.maxOffset());
             return new Move(queueId, to, Math.max(0, after - (unconsumed - skipped)), skipped);
         }
         PopProgress popped = view.popProgress(group, topic, queueId);

@@ -155,11 +155,18 @@ final class LiteSelector {
         List<QueueEntry> entries =
                 group.isCurrent(cursor) ? read(group, topic, cursor, maxMessages, maxBytes) : List.of();
         long skipTo = entries.isEmpty() && group.isCurrent(cursor)
-                ? view.firstReadable(group.parent().name(), LiteTopics.QUEUE_ID, cursor.position())
+                ? firstRemaining(group.parent().name(), topic, cursor)
                 : cursor.position();
         List<Long> positions = entries.stream().map(QueueEntry::queueOffset).toList();
         return new Selection(
                 new Part(topic.name(), cursor.position(), positions, skipTo), entries, cursor.subscribers());
+    }
+
+    /** Returns a position before which the lite topic has no message left from its cursor on. */
+    private long firstRemaining(String parent, LiteTopic topic, Cursor cursor) {
+        return cursor.offset() < topic.start() + topic.kept()
+                ? view.firstWithKept(parent, LiteTopics.QUEUE_ID, cursor.position())
+                : view.firstReadable(parent, LiteTopics.QUEUE_ID, cursor.position());
     }
 
     /** Reads consecutive messages. The batch ends before one that is deleted, or not at hand in the archive. */
@@ -201,7 +208,7 @@ final class LiteSelector {
 
     /** Returns a parent's message, or null if retention has deleted it or the position is negative. */
     static @Nullable QueueEntry entryAt(RingView view, String parent, long position) {
-        List<QueueEntry> found = view.read(parent, LiteTopics.QUEUE_ID, position, 1);
+        List<QueueEntry> found = view.readWithKept(parent, LiteTopics.QUEUE_ID, position, 1);
         return found.isEmpty() || found.get(0).queueOffset() != position ? null : found.get(0);
     }
 

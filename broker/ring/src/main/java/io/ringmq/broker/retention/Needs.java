@@ -188,14 +188,16 @@ final class Needs {
         Kind kind = (expired && !subscribes) ? Kind.EXPIRED : profile == null ? Kind.STOPPED : Kind.CONNECTED;
         LiteProgress lite = view.liteProgress(group, topic);
         if (lite == null) {
-            needs.add(new Need(group, kind, queueId -> view.lag(group, topic, queueId).offset()));
+            needs.add(new Need(
+                    group, kind, queueId -> view.lag(group, topic, queueId).offset()));
             return;
         }
         LiteProgress.Published published = lite.published();
-        needs.add(new Need(group, kind, queueId -> Math.min(published.end(), lite.firstUnfinished())));
+        needs.add(new Need(
+                group, kind, queueId -> Math.min(published.end(), lite.firstUnfinished()), Math.max(1, lite.lag())));
         if (published.hasUnsubscribed()) {
             // The group may yet subscribe to the other lite topics.
-            needs.add(new Need(Holder.NOBODY, Kind.UNREAD, young));
+            needs.add(new Need(Holder.NOBODY, Kind.UNREAD, young, Math.max(1, lite.unconsumed() - lite.lag())));
         }
     }
 

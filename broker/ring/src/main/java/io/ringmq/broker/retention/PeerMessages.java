@@ -2,6 +2,7 @@ package io.ringmq.broker.retention;
 
 import io.ringmq.broker.cluster.FanOut;
 import io.ringmq.broker.message.StoredMessages;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.QueueSpan;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.remoting.header.StorageHeaders.ReadStoredMessagesHeader;
@@ -90,14 +91,11 @@ final class PeerMessages {
             throw new CommandException(
                     ResponseCode.INVALID_PARAMETER, "queueOffset must be at least 0, and maxMessages at least 1");
         }
-        List<QueueEntry> entries = upTo(
-                MAX_BYTES,
-                view.queues()
-                        .readFromLog(
-                                header.topic(),
-                                header.queueId(),
-                                header.queueOffset(),
-                                Math.min(MAX_MESSAGES, header.maxMessages())));
+        int max = Math.min(MAX_MESSAGES, header.maxMessages());
+        List<QueueEntry> logged =
+                view.queues().readFromLog(header.topic(), header.queueId(), header.queueOffset(), max);
+        KeptMessages kept = logged.isEmpty() ? view.kept(header.topic(), header.queueId()) : null;
+        List<QueueEntry> entries = upTo(MAX_BYTES, kept == null ? logged : kept.read(header.queueOffset(), max));
         if (entries.isEmpty()) {
             throw new CommandException(ResponseCode.QUERY_NOT_FOUND, "this replica has no message at that offset");
         }

@@ -6,6 +6,7 @@ import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.cluster.FanOut;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
@@ -97,6 +98,7 @@ public final class RetentionFeature implements Feature {
     public record Sources(
             ConsumerGroups consumers,
             RetentionPolicy policy,
+            LiteView lite,
             LongSupplier deferredFrom,
             Supplier<BackupHold> uploads,
             FanOut replicas,
@@ -118,7 +120,7 @@ public final class RetentionFeature implements Feature {
         peers = new PeerMessages(view, ring.stored(), sources.replicas);
         cleaner = new LogCleaner(
                 group, new PackJob.Context(view, group.log(), ring.stored(), peers::read), disk, limit, uptimeMs);
-        trimming = new Trimming(needs, rules, this::disks, clock);
+        trimming = new Trimming(needs, sources.lite, rules, this::disks, clock);
         sizeLimits = new SizeLimits(needs, group.log(), clock);
         walks = scheduler("retention", trimming);
         expiry = scheduler("expired messages", new Expiry(needs, clock));

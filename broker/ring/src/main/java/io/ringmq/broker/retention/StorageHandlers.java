@@ -127,7 +127,11 @@ final class StorageHandlers {
         RetentionCommand.Trim trim = topic == null
                 ? null
                 : topic.trim(
-                        queueId -> view.queues().searchPosition(config.name(), queueId, header.beforePosition()),
+                        queueId -> view.orKept(
+                                config.name(),
+                                queueId,
+                                view.queues().searchPosition(config.name(), queueId, header.beforePosition()),
+                                kept -> kept.firstFrom(header.beforePosition())),
                         Reason.PURGE);
         RemotingCall call = new RemotingCall(request, responder);
         if (trim == null) {

@@ -1,5 +1,7 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.broker.lite.KeepWalk;
+import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.state.RetentionCommand.Release;
 import io.ringmq.broker.state.SharedState;
@@ -42,6 +44,7 @@ final class Trimming implements DeadlineScheduler.Source {
 
     private final SharedState view;
     private final Needs.Sources needs;
+    private final LiteView lite;
     private final ReleaseRules rules;
     private final Supplier<RingDisks> disks;
     private final RingClock clock;
@@ -56,9 +59,10 @@ final class Trimming implements DeadlineScheduler.Source {
     private Survey nextEarlier = Survey.NONE;
     private long nextEarlierMs;
 
-    Trimming(Needs.Sources needs, ReleaseRules rules, Supplier<RingDisks> disks, RingClock clock) {
+    Trimming(Needs.Sources needs, LiteView lite, ReleaseRules rules, Supplier<RingDisks> disks, RingClock clock) {
         this.view = needs.view;
         this.needs = needs;
+        this.lite = lite;
         this.rules = rules;
         this.disks = disks;
         this.clock = clock;
@@ -137,7 +141,10 @@ final class Trimming implements DeadlineScheduler.Source {
         List<Map.Entry<TopicNeeds, Long>> gains = survey.topics().stream()
                 .filter(topic -> topic.holders().stream().anyMatch(holder -> holder.kind() == Kind.EXPIRED))
                 .flatMap(topic -> Stream.ofNullable(current.of(topic.topic(), goal.agedBefore())))
-                .map(topic -> Map.entry(topic, topic.heldBytes(any -> true) - topic.bytes(withoutExpired(topic, goal))))
+                .map(topic -> Map.entry(
+                        topic,
+                        topic.heldBytes(any -> true)
+                                - topic.bytes(withoutExpired(topic, goal), Trimming::isNotExpired)))
                 .filter(gain -> gain.getValue() > 0)
                 .sorted(Map.Entry.<TopicNeeds, Long>comparingByValue().reversed())
                 .toList();
@@ -157,7 +164,11 @@ final class Trimming implements DeadlineScheduler.Source {
     }
 
     private static IntToLongFunction withoutExpired(TopicNeeds topic, Release goal) {
-        return topic.unneededBefore(goal.releasedBefore(), kind -> kind != Kind.EXPIRED);
+        return topic.unneededBefore(goal.releasedBefore(), Trimming::isNotExpired);
+    }
+
+    private static boolean isNotExpired(Kind kind) {
+        return kind != Kind.EXPIRED;
     }
 
     private final class Walk {
@@ -168,6 +179,10 @@ final class Trimming implements DeadlineScheduler.Source {
                 view.topics().stream().map(TopicConfig::name).sorted().iterator();
         long workedMs;
 
+        /** The walk through the lite topics of the parent that is visited next. */
+        @Nullable
+        KeepWalk keeping;
+
         Walk(Release goal) {
             this.goal = goal;
         }
@@ -175,17 +190,41 @@ final class Trimming implements DeadlineScheduler.Source {
         /** Adds the records of the next topics, and returns whether those were the last. */
         boolean step(List<StateCommand> records) {
             long startMs = clock.millis();
+            if (keeping != null && !keeping.isDone()) {
+                Stream.ofNullable(keeping.step()).forEach(records::add);
+            } else {
+                visitNext(records);
+            }
+            workedMs += clock.millis() - startMs;
+            return !topics.hasNext() && keeping == null;
+        }
+
+        private void visitNext(List<StateCommand> records) {
             Needs current = needs.recent();
-            for (int cost = 0; cost < MAX_QUEUES && topics.hasNext(); cost++) {
+            if (keeping != null) {
+                Stream.ofNullable(current.of(keeping.topic(), goal.agedBefore()))
+                        .forEach(parent -> visit(parent, records));
+                keeping = null;
+            }
+            for (int cost = 0; cost < MAX_QUEUES && topics.hasNext() && keeping == null; cost++) {
                 String name = topics.next();
                 TopicNeeds topic = view.usedQueues(name).length == 0 ? null : current.of(name, goal.agedBefore());
                 if (topic != null) {
                     cost += topic.cost();
-                    visit(topic, records);
+                    keeping = keepWalk(topic);
+                    if (keeping == null) {
+                        visit(topic, records);
+                    }
                 }
             }
-            workedMs += clock.millis() - startMs;
-            return !topics.hasNext();
+        }
+
+        private @Nullable KeepWalk keepWalk(TopicNeeds topic) {
+            KeepWalk.Range range = view.retention().isActive()
+                    ? topic.liteRange(
+                            goal, kind -> isNotExpired(kind) || !disks.get().mustGiveUp())
+                    : null;
+            return range == null ? null : KeepWalk.of(lite, view, topic.name(), range, clock);
         }
 
         private void visit(TopicNeeds topic, List<StateCommand> records) {

@@ -200,6 +200,7 @@ final class RingFeatures {
                 new RetentionFeature.Sources(
                         membership.consumers(),
                         archive.policy(),
+                        parts.lite().view(),
                         timers::deferredFrom,
                         this::uploadHold,
                         otherReplicas().fanOut(),

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *  'T', topic id 4                            version 1, retention 8, revision 8, hold offset 8, two points
  * </pre>
  *
- * <p>{@link RetentionState} and {@link Losses} have further keys in the family.
+ * <p>{@link RetentionState}, {@link KeptMessages} and {@link Losses} have further keys in the family.
  *
  * @see ArchiveCommand
  */

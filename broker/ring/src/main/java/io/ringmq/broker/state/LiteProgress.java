@@ -27,7 +27,7 @@ public interface LiteProgress {
     /** Returns the {@link #lag} plus the messages of the lite topics to which the group has never subscribed. */
     long unconsumed();
 
-    /** Returns the part of the {@link #lag} that lies between two offsets of the parent. Beyond 1,000 lite topics it is an upper bound. */
+    /** Returns the part of the {@link #lag} that lies between two offsets of the parent. Beyond 1,000 lite topics without kept messages it is an upper bound. */
     long lagBetween(long fromPosition, long toPosition);
 
     /** Returns the number of subscriptions of all the group's clients. */

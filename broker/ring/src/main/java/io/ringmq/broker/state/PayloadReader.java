@@ -153,7 +153,7 @@ public final class PayloadReader {
     }
 
     /** Reads a count, and as many elements of at least two bytes. */
-    <T> List<T> getList(Supplier<T> element) {
+    public <T> List<T> getList(Supplier<T> element) {
         return IntStream.range(0, getCount(2)).mapToObj(index -> element.get()).toList();
     }
 }

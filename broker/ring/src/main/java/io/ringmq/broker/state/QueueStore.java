@@ -188,7 +188,16 @@ public final class QueueStore implements QueueView {
         return Math.max(queue.firstOffset(), retained == null ? 0 : retained.start(queue.queueId()));
     }
 
-    /** Returns the offset before which the ring has deleted the messages of a queue. It is the same on all replicas. */
+    /** Returns the physical offset from which this replica has every message that the ring keeps. */
+    long firstPosition() {
+        return packs.firstPosition(logStart.getAsLong());
+    }
+
+    QueueIndex index() {
+        return index;
+    }
+
+    /** Returns the offset before which the ring has deleted the messages of a queue, except for {@link KeptMessages}. It is the same on all replicas. */
     public long start(String topic, int queueId) {
         StoredQueue queue = find(topic, queueId);
         return queue == null ? 0 : startOf(queue);
@@ -200,16 +209,28 @@ public final class QueueStore implements QueueView {
         catalog.forEachTopic(topic -> {
             for (int queueId : topic.usedQueues()) {
                 StoredQueue queue = Objects.requireNonNull(topic.findQueue(queueId));
-                long from = search(queue, keptFrom(queue), fromPosition);
-                long to = search(queue, from, toPosition);
-                if (from < to) {
-                    spans.add(new QueueSpan(topic, queueId, from, to));
+                long first = keptFrom(queue);
+                KeptMessages kept = topic.kept(queueId);
+                if (kept != null) {
+                    add(
+                            spans,
+                            queue,
+                            kept.firstFrom(fromPosition),
+                            Math.min(Math.min(first, kept.start()), kept.firstFrom(toPosition)));
                 }
+                long from = search(queue, first, fromPosition);
+                add(spans, queue, from, search(queue, from, toPosition));
             }
         });
         spans.sort(
                 Comparator.comparingInt((QueueSpan span) -> span.topic().id()).thenComparingInt(QueueSpan::queueId));
         return spans;
+    }
+
+    private static void add(List<QueueSpan> spans, StoredQueue queue, long from, long to) {
+        if (from < to) {
+            spans.add(new QueueSpan(queue.topic(), queue.queueId(), from, to));
+        }
     }
 
     /** Returns the first offset from a given one on that is at or after a physical offset. Most searches end at their first look. */
@@ -226,6 +247,12 @@ public final class QueueStore implements QueueView {
     public List<QueueEntry> readKept(QueueSpan span, int maxEntries) {
         long from = Math.max(
                 span.from(), keptFrom(Objects.requireNonNull(span.topic().findQueue(span.queueId()))));
+        KeptMessages kept = span.topic().kept(span.queueId());
+        List<QueueEntry> singles =
+                kept == null ? List.of() : kept.read(span.from(), Math.min(from, span.to()), maxEntries);
+        if (!singles.isEmpty()) {
+            return singles;
+        }
         List<QueueEntry> entries = from >= span.to()
                 ? List.of()
                 : index.read(span.topic().id(), span.queueId(), from, (int) Math.min(maxEntries, span.to() - from));
@@ -238,7 +265,9 @@ public final class QueueStore implements QueueView {
     /** Returns the size of the messages in spans; see {@link QueueIndex#bytesBetween}. */
     public long bytes(List<QueueSpan> spans) {
         return spans.stream()
-                .mapToLong(span -> index.bytesBetween(span.topic().id(), span.queueId(), span.from(), span.to()))
+                .mapToLong(span -> span.measure(
+                        KeptMessages.Size::bytes,
+                        (from, to) -> index.bytesBetween(span.topic().id(), span.queueId(), from, to)))
                 .sum();
     }
 
@@ -551,11 +580,17 @@ public final class QueueStore implements QueueView {
     }
 
     /**
-     * Returns the first remaining offset of a queue that was not stored before a time.
+     * Returns the first remaining offset of a queue that was not stored before a time, which may be that of a kept message.
      * It fetches nothing, so it passes archived messages only as whole blocks.
      */
     public long firstUnexpired(String topic, int queueId, long cutoffMs) {
         StoredQueue queue = find(topic, queueId);
+        long found = firstUnexpired(topic, queueId, queue, cutoffMs);
+        KeptMessages kept = queue == null ? null : queue.topic().kept(queueId);
+        return kept == null || found > minOffset(topic, queueId) ? found : Math.min(found, kept.firstSince(cutoffMs));
+    }
+
+    private long firstUnexpired(String topic, int queueId, @Nullable StoredQueue queue, long cutoffMs) {
         long min = minOffset(topic, queueId);
         if (queue == null || min >= queue.maxOffset()) {
             return min;

@@ -213,6 +213,9 @@ public final class RecordType {
     /** Ends a batch of a lite topic whose invisible time is over. */
     public static final byte LITE_RELEASE = 76;
 
+    /** Keeps the needed messages of lite topics, so that their parent's start can pass them; see {@code LiteCommand}. */
+    public static final byte LITE_KEEP = 77;
+
     /** The position of the message in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -243,7 +246,7 @@ public final class RecordType {
             case HOLD_ROWS, RELEASE_ROWS, FENCE_RETRIES -> FeatureLevel.LEVEL_4;
             case EXPIRE_MESSAGES, ADD_PACK, HOLD_LOG, RELEASE_PACKS -> FeatureLevel.LEVEL_4;
             case LITE_SUBSCRIBE, LITE_RESET, LITE_SWEEP, LITE_TAKE, LITE_SUSPEND, LITE_RELEASE -> FeatureLevel.LEVEL_5;
-            case TRIM_QUEUES, RELEASE_LOG, NOTE_READERS, DISMISS_LOSSES -> FeatureLevel.LEVEL_6;
+            case TRIM_QUEUES, RELEASE_LOG, NOTE_READERS, DISMISS_LOSSES, LITE_KEEP -> FeatureLevel.LEVEL_6;
             default -> FeatureLevel.LATEST;
         };
     }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <pre>
  *  TRIM_QUEUES     version 1, topic text, topic id 4, revision 8, count 4, { queue id, offset: varints } * count,
- *                  count 4, { group text, reason text, messages 8 } * count
+ *                  count 4, { group text, reason text, messages 8 } * count, and unless it is 0: kept before 8
  *  RELEASE_LOG     version 1, three physical offsets 8
  *  NOTE_READERS    version 1, count 4, reader * count, count 4, reader * count
  *  DISMISS_LOSSES  version 1, group text, topic text, sequence 8
@@ -41,9 +41,14 @@ public sealed interface RetentionCommand extends StateCommand {
      * Deletes the oldest messages of a topic's queues, unless the topic has changed or one of its groups has moved back.
      *
      * @param revision the {@link RetentionState#revision} before the leader looked at the topic and its groups
+     * @param keptBefore a higher start for a parent of lite topics, before which its {@link KeptMessages} stay; or 0
      */
-    record Trim(String topic, int topicId, long revision, List<QueueStart> starts, List<Lost> losses)
+    record Trim(String topic, int topicId, long revision, List<QueueStart> starts, List<Lost> losses, long keptBefore)
             implements RetentionCommand {
+        public Trim(String topic, int topicId, long revision, List<QueueStart> starts, List<Lost> losses) {
+            this(topic, topicId, revision, starts, losses, 0);
+        }
+
         @Override
         public byte type() {
             return RecordType.TRIM_QUEUES;
@@ -56,6 +61,9 @@ public sealed interface RetentionCommand extends StateCommand {
             out.putInt(losses.size());
             losses.forEach(
                     lost -> out.putText(lost.group).putText(lost.reason.name()).putLong(lost.messages));
+            if (keptBefore != 0) {
+                out.putLong(keptBefore);
+            }
         }
     }
 
@@ -125,7 +133,8 @@ public sealed interface RetentionCommand extends StateCommand {
                         in.getInt(),
                         in.getLong(),
                         in.getList(() -> new QueueStart(in.getVarInt(), in.getVarLong())),
-                        in.getList(() -> new Lost(in.getText(), LossBody.Reason.valueOf(in.getText()), in.getLong())));
+                        in.getList(() -> new Lost(in.getText(), LossBody.Reason.valueOf(in.getText()), in.getLong())),
+                        in.hasMore() ? in.getLong() : 0);
             case RecordType.RELEASE_LOG -> new Release(in.getLong(), in.getLong(), in.getLong());
             case RecordType.NOTE_READERS ->
                 new NoteReaders(in.getList(() -> Reader.read(in)), in.getList(() -> Reader.read(in)));

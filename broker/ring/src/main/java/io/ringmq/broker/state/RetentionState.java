@@ -4,6 +4,7 @@ import io.ringmq.broker.state.ArchiveCommand.QueueStart;
 import io.ringmq.broker.state.RetentionCommand.Reader;
 import io.ringmq.broker.state.RetentionCommand.Release;
 import io.ringmq.broker.state.RetentionCommand.Trim;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * What the ring has decided to delete. It writes nothing below feature level 6. Any thread may call the public methods other than those of
@@ -42,6 +44,7 @@ public final class RetentionState implements StatePart {
 
     private final StateStore store;
     private final CatalogState catalog;
+    private final QueueStore queues;
     private final ArchiveState archive;
     private final FeatureLevel level;
     private final RingTime time;
@@ -49,9 +52,17 @@ public final class RetentionState implements StatePart {
     private volatile Release release = Release.NOTHING;
     private volatile long publishedRevision;
     private long revision;
+    private boolean deletedInRun;
     private final AtomicLong deletions = new AtomicLong();
 
-    RetentionState(StateStore store, CatalogState catalog, ArchiveState archive, FeatureLevel level, RingTime time) {
+    RetentionState(
+            StateStore store,
+            CatalogState catalog,
+            QueueStore queues,
+            ArchiveState archive,
+            FeatureLevel level,
+            RingTime time) {
+        this.queues = queues;
         this.store = store;
         this.catalog = catalog;
         this.archive = archive;
@@ -74,6 +85,12 @@ public final class RetentionState implements StatePart {
         index.forEach(
                 TOPIC_REVISION,
                 (key, value) -> Objects.requireNonNull(byId.get(key.getInt())).revision = StateKeys.toLong(value));
+        index.forEach(KeptMessages.TOTALS, (key, value) -> {
+            Topic topic = Objects.requireNonNull(byId.get(key.getInt()));
+            KeptMessages kept = new KeptMessages(store, queues, topic);
+            kept.restore(value);
+            topic.setKept(kept);
+        });
         index.forEach(REVISION, (key, value) -> revision = StateKeys.toLong(value));
         index.forEach(
                 RELEASE,
@@ -113,6 +130,27 @@ public final class RetentionState implements StatePart {
             batch.put(Family.ARCHIVE, ArchiveIndex.key(REVISION).toBytes(), StateKeys.longBytes(revision));
             batch.put(Family.ARCHIVE, key(TOPIC_REVISION, topic.id()).toBytes(), StateKeys.longBytes(revision));
         }
+    }
+
+    /** Returns whether a topic has had such a change since a revision. This and the next two methods are for the apply thread. */
+    public boolean hasChanged(Topic topic, long sinceRevision) {
+        return topic.revision > sinceRevision;
+    }
+
+    /** Returns the kept messages of a parent, after creating their set if necessary. */
+    public KeptMessages keptOf(StateBatch batch, Topic parent) {
+        KeptMessages kept = parent.kept();
+        if (kept == null) {
+            kept = new KeptMessages(store, queues, parent);
+            kept.raiseFloor(batch, kept.start());
+            parent.setKept(kept);
+        }
+        return kept;
+    }
+
+    /** Counts a deletion of kept messages, as soon as the store shows it. */
+    public void keptRemoved() {
+        deletedInRun = true;
     }
 
     private static PayloadWriter key(char kind, int topicId) {
@@ -182,20 +220,18 @@ public final class RetentionState implements StatePart {
 
     private ApplyResult trim(StateBatch batch, Trim trim) {
         Topic topic = catalog.find(trim.topic());
-        if (topic == null || topic.id() != trim.topicId() || topic.revision > trim.revision()) {
+        if (topic == null || topic.id() != trim.topicId() || hasChanged(topic, trim.revision())) {
             return new ApplyResult.Skipped();
         }
+        KeptMessages kept = topic.kept();
         for (QueueStart start : trim.starts()) {
-            StoredQueue queue = topic.findQueue(start.queueId());
-            long offset = queue == null ? 0 : Math.min(start.offset(), queue.nextOffset());
-            if (queue != null && offset > queue.firstOffset()) {
-                queue.setFirstOffset(offset);
-                batch.put(
-                        Family.ARCHIVE,
-                        key(START, topic.id()).putInt(start.queueId()).toBytes(),
-                        StateKeys.longBytes(offset));
-                archive.trimmed(batch, topic, start.queueId(), offset);
+            long offset = raiseStart(batch, topic, start.queueId(), start.offset());
+            if (kept != null && start.queueId() == LiteTopics.QUEUE_ID) {
+                kept.raiseFloor(batch, offset);
             }
+        }
+        if (kept != null) {
+            long unused = raiseStart(batch, topic, LiteTopics.QUEUE_ID, Math.min(trim.keptBefore(), kept.keptBefore()));
         }
         deletions.incrementAndGet();
         trim.losses().forEach(lost -> losses.add(batch, trim.topic(), lost));
@@ -204,6 +240,18 @@ public final class RetentionState implements StatePart {
             changed(batch, trim.topic());
         }
         return new ApplyResult.Applied(true);
+    }
+
+    /** Returns the requested offset, or the end of the queue if that is lower. */
+    private long raiseStart(StateBatch batch, Topic topic, int queueId, long requested) {
+        StoredQueue queue = topic.findQueue(queueId);
+        long offset = queue == null ? 0 : Math.min(requested, queue.nextOffset());
+        if (queue != null && offset > queue.firstOffset()) {
+            queue.setFirstOffset(offset);
+            batch.put(Family.ARCHIVE, key(START, topic.id()).putInt(queueId).toBytes(), StateKeys.longBytes(offset));
+            archive.trimmed(batch, topic, queueId, offset);
+        }
+        return offset;
     }
 
     private void release(StateBatch batch, Release next) {
@@ -227,6 +275,7 @@ public final class RetentionState implements StatePart {
     /** Removes the keys of a topic that has been removed from the catalog. The leader removes its readers. */
     void deleteTopic(StateBatch batch, Topic topic) {
         deletions.incrementAndGet();
+        Stream.ofNullable(topic.kept()).forEach(kept -> kept.delete(batch));
         if (topic.revision > 0) {
             batch.delete(Family.ARCHIVE, key(TOPIC_REVISION, topic.id()).toBytes());
         }
@@ -240,5 +289,9 @@ public final class RetentionState implements StatePart {
     @Override
     public void published() {
         publishedRevision = revision;
+        if (deletedInRun) {
+            deletedInRun = false;
+            deletions.incrementAndGet();
+        }
     }
 }

@@ -77,7 +77,7 @@ public final class SharedState implements RingView {
         this.archive = new ArchiveState(store, catalog, time);
         this.packs = LocalPacks.load(store);
         this.queues = QueueStore.load(store, catalog, archive.index(), packs);
-        this.retention = new RetentionState(store, catalog, archive, level, time);
+        this.retention = new RetentionState(store, catalog, queues, archive, level, time);
         this.idle = IdleGroups.load(store);
         Epochs epochs = new Epochs(store, level);
         this.offsets = CommittedOffsets.load(store, catalog, idle, epochs);
@@ -121,6 +121,12 @@ public final class SharedState implements RingView {
     @Override
     public LocalPacks packs() {
         return packs;
+    }
+
+    @Override
+    public @Nullable KeptMessages kept(String topicName, int queueId) {
+        Topic topic = catalog.find(topicName);
+        return topic == null ? null : topic.kept(queueId);
     }
 
     public QueueStore queues() {
@@ -419,7 +425,13 @@ public final class SharedState implements RingView {
 
     @Override
     public OptionalLong storeTimeMs(String topic, int queueId, long offset) {
-        return queues.storeTimeMs(topic, queueId, offset);
+        OptionalLong timeMs = queues.storeTimeMs(topic, queueId, offset);
+        KeptMessages kept = timeMs.isPresent() ? null : kept(topic, queueId);
+        return kept == null
+                ? timeMs
+                : kept.read(offset, 1).stream()
+                        .mapToLong(QueueEntry::storeTimestampMs)
+                        .findFirst();
     }
 
     @Override
@@ -492,6 +504,29 @@ public final class SharedState implements RingView {
     private long shownOffset(String group, String topic, int queueId, long stored) {
         LiteProgress lite = queueId == LiteTopics.QUEUE_ID ? liteProgress(group, topic) : null;
         return lite == null ? stored : lite.firstUnfinished();
+    }
+
+    /** For a group that consumes lite topics, the queue begins with its kept messages. */
+    @Override
+    public Lag lag(String group, String topic, int queueId) {
+        Lag lag = RingView.super.lag(group, topic, queueId);
+        return liteProgress(group, topic) == null
+                ? lag
+                : new Lag(queueId, firstWithKept(topic, queueId, 0), lag.offset(), lag.maxOffset());
+    }
+
+    /** Measures the kept messages before the start of a queue, from one offset up to another. Thread-safe, like the next method. */
+    public KeptMessages.Size keptSize(String topic, int queueId, long from, long to) {
+        KeptMessages kept = kept(topic, queueId);
+        return kept == null ? KeptMessages.Size.NOTHING : kept.size(from, Math.min(to, kept.start()));
+    }
+
+    /** Returns the offset to which a reset by time moves a group. */
+    public long resetOffset(String group, String topic, int queueId, long timestampMs) {
+        long offset = offsetByTimestamp(topic, queueId, timestampMs, Boundary.LOWER);
+        return liteProgress(group, topic) == null
+                ? offset
+                : orKept(topic, queueId, offset, kept -> kept.firstSince(timestampMs));
     }
 
     /** Like {@link #committedOffset}, but ignores lite topics, so that applying a record may use it. */

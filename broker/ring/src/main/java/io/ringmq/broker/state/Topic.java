@@ -1,5 +1,6 @@
 package io.ringmq.broker.state;
 
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.store.key.KeyHash;
 import java.util.Arrays;
 import java.util.function.ObjLongConsumer;
@@ -20,6 +21,7 @@ public final class Topic {
     private volatile boolean isParent;
     private volatile TableVersions versions = TableVersions.PLAIN;
     private volatile @Nullable RetainedTopic retained;
+    private volatile @Nullable KeptMessages kept;
     /** The queues that have or had messages, in pages. Both levels of the array are copy-on-write. */
     private volatile @Nullable StoredQueue[][] pages = NO_PAGES;
 
@@ -96,6 +98,20 @@ public final class Topic {
 
     void setRetained(RetainedTopic newRetained) {
         retained = newRetained;
+    }
+
+    /** Returns null unless the topic is a parent whose leader has begun to keep single messages. */
+    public @Nullable KeptMessages kept() {
+        return kept;
+    }
+
+    @Nullable
+    KeptMessages kept(int queueId) {
+        return queueId == LiteTopics.QUEUE_ID ? kept : null;
+    }
+
+    void setKept(KeptMessages messages) {
+        kept = messages;
     }
 
     /** Returns why a message cannot be appended to its queue, or null if it can. */

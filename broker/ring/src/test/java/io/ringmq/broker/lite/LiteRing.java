@@ -91,7 +91,12 @@ public final class LiteRing {
 
     /** Replaces the leader by one that has only the log. */
     public void failOver() {
-        leader = leader.restarted("1s 5s");
+        use(leader.restarted("1s 5s"));
+    }
+
+    /** Continues with a ring that has been started again. */
+    public void use(TestRing restarted) {
+        leader = restarted;
         entry = at.of(leader);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.store.simulation.Seeds;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
@@ -66,7 +67,7 @@ class LiteStateSimulationTest {
         return store;
     }
 
-    private static List<String> describe(StateStore store) {
+    static List<String> describe(StateStore store) {
         List<String> lines = new ArrayList<>();
         HexFormat hex = HexFormat.of();
         for (Family family : Family.values()) {
@@ -88,6 +89,8 @@ class LiteStateSimulationTest {
             assertEquals(rows.stream().mapToLong(LiteTopic::messages).sum(), parent.messages);
             assertEquals(rows.stream().mapToLong(LiteTopic::bytes).sum(), parent.bytes);
             rows.forEach(row -> checkIndex(lite, parent, row));
+            KeptMessages kept = parent.kept();
+            assertEquals(rows.stream().mapToLong(LiteTopic::kept).sum(), kept == null ? 0 : kept.entries());
             for (LiteGroup group : parent.groups.values()) {
                 List<Progress> cursors = rows.stream()
                         .filter(row -> row.cursor(group) != null)

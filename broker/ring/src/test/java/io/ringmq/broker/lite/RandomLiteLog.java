@@ -1,6 +1,7 @@
 package io.ringmq.broker.lite;
 
 import io.ringmq.broker.lite.LiteCommand.Action;
+import io.ringmq.broker.lite.LiteCommand.Keep;
 import io.ringmq.broker.lite.LiteCommand.Start;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.LitePopCommand;
@@ -10,16 +11,20 @@ import io.ringmq.broker.pop.PopBatch;
 import io.ringmq.broker.pop.PopCommand;
 import io.ringmq.broker.ring.RingParts;
 import io.ringmq.broker.state.ApplyListener;
+import io.ringmq.broker.state.ArchiveCommand;
 import io.ringmq.broker.state.Entry;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.state.WireMessages;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import io.ringmq.store.state.MemoryStateStore;
 import java.util.ArrayList;
@@ -57,7 +62,8 @@ final class RandomLiteLog {
 
     RandomLiteLog(Random random) {
         this.random = random;
-        append(List.of(new FeatureLevel.Raise(FeatureLevel.LEVEL_5).toRecord()));
+        append(List.of(new FeatureLevel.Raise(random.nextInt(4) == 0 ? FeatureLevel.LEVEL_5 : FeatureLevel.LEVEL_6)
+                .toRecord()));
         append(List.of(putGroup("g", "p"), putParent("p"), putGroup("h", "p")));
     }
 
@@ -109,10 +115,12 @@ final class RandomLiteLog {
 
     private ProposedRecord record() {
         nowMs += random.nextInt(1, 4);
-        int kind = random.nextInt(100);
+        int kind = random.nextInt(state.shared().retention().isActive() ? 120 : 100);
         LiteGroup group = state.lite().view().group(any(GROUPS));
         if (kind < 5 || group == null) {
             return aboutCatalog();
+        } else if (kind >= 100) {
+            return aboutKeeping(group.parent());
         } else if (kind < 30) {
             return Records.message(WireMessages.message(
                     group.parent().name(), 0, nowMs, PropertyNames.LITE_TOPIC + "\1" + any(NAMES) + "\2"));
@@ -131,7 +139,7 @@ final class RandomLiteLog {
         };
     }
 
-    private static ProposedRecord putParent(String name) {
+    static ProposedRecord putParent(String name) {
         Map<String, String> attributes = Map.of(LiteTopics.TYPE_ATTRIBUTE, LiteTopics.TYPE);
         return Records.putTopic(
                 new TopicConfig(name, 1, 1, 6, TopicConfig.SINGLE_TAG, 0, false, attributes, false), false);
@@ -147,6 +155,10 @@ final class RandomLiteLog {
         if (random.nextInt(3) == 0) {
             attributes.put(LiteSettings.WILDCARD, "true");
         }
+        return putGroup(name, attributes);
+    }
+
+    static ProposedRecord putGroup(String name, Map<String, String> attributes) {
         return Records.putGroup(
                 new GroupConfig(
                         name, true, true, true, true, 1, 2, 0, 1, true, 0, 15, null, 100, new LiteSettings(attributes)),
@@ -169,6 +181,41 @@ final class RandomLiteLog {
                 new LiteCommand.Subscribe(parent.id(), group.name(), any(CLIENTS), action, start, nowMs, someNames())
                         .toRecord();
         };
+    }
+
+    private ProposedRecord aboutKeeping(LiteParent parent) {
+        KeptMessages kept = parent.kept();
+        long walk = kept == null ? 0 : kept.walk();
+        long position = random.nextLong(state.shared().maxOffset(parent.name(), 0) + 1);
+        long revision = state.shared().retention().revision();
+        List<Keep.Part> parts =
+                someNames().stream().map(name -> keepPart(parent, name)).toList();
+        return switch (random.nextInt(8)) {
+            case 0 -> new Keep(parent.name(), parent.id(), Keep.Step.BEGIN, walk + 1, position, List.of()).toRecord();
+            case 1 -> new Keep(parent.name(), parent.id(), Keep.Step.END, walk, 0, List.of()).toRecord();
+            case 2 ->
+                new RetentionCommand.Trim(
+                                parent.name(),
+                                parent.id(),
+                                revision,
+                                List.of(new ArchiveCommand.QueueStart(0, position / 4)),
+                                List.of(),
+                                position)
+                        .toRecord();
+            default -> new Keep(parent.name(), parent.id(), Keep.Step.CONTINUE, walk, revision, parts).toRecord();
+        };
+    }
+
+    private Keep.Part keepPart(LiteParent parent, String name) {
+        LiteView lite = state.lite().view();
+        LiteTopic topic = lite.topic(parent, name);
+        long first = topic.start() + random.nextInt(4) / 3;
+        List<QueueEntry> kept = LongStream.range(Math.max(first, topic.keptEnd), topic.end())
+                .limit(random.nextInt(3))
+                .mapToObj(offset -> state.shared().read(parent.name(), 0, lite.position(parent, name, offset), 1))
+                .flatMap(List::stream)
+                .toList();
+        return new Keep.Part(name, lite.position(parent, name, first), kept);
     }
 
     private ProposedRecord take(LiteGroup group) {

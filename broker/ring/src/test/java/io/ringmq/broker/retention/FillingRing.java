@@ -12,6 +12,7 @@ import io.ringmq.raft.snapshot.SnapshotException;
 import io.ringmq.raft.snapshot.SnapshotLease;
 import io.ringmq.raft.snapshot.Snapshots;
 import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.StorageBody;
 import io.ringmq.remoting.header.StorageHeaders;
 import io.ringmq.remoting.header.TopicHeaders.CreateTopicHeader;
@@ -76,6 +77,13 @@ final class FillingRing implements AutoCloseable {
         state.flush();
         state = state.crash();
         ring = open();
+    }
+
+    void connectTo(FillingRing other) {
+        ring.nameservers.brokers =
+                Map.of("ring-0", new BrokerData("DefaultCluster", "ring-0", Map.of(1L, "localhost:2"), null, false));
+        ring.peers = (address, request, timeoutMs) ->
+                CompletableFuture.completedFuture(other.ring.handle(request).response());
     }
 
     long usedBytes() {

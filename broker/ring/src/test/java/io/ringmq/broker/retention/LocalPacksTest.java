@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.LocalPack;
 import io.ringmq.broker.state.SharedState;
-import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
@@ -16,9 +15,7 @@ import io.ringmq.store.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,13 +50,6 @@ class LocalPacksTest {
         }
     }
 
-    private void connectTo(FillingRing other) {
-        site.ring.nameservers.brokers =
-                Map.of("ring-0", new BrokerData("DefaultCluster", "ring-0", Map.of(1L, "localhost:2"), null, false));
-        site.ring.peers = (address, request, timeoutMs) ->
-                CompletableFuture.completedFuture(other.ring.handle(request).response());
-    }
-
     @Test
     void aDamagedOrMissingPackIsAnErrorUntilAnotherReplicaSuppliesItsMessages() throws IOException {
         try (FillingRing other = new FillingRing()) {
@@ -71,7 +61,7 @@ class LocalPacksTest {
             site.settle();
             assertTrue(String.valueOf(site.retention().problem())
                     .contains("offset 0 in queue 0 of topic orders is damaged"));
-            connectTo(other);
+            site.connectTo(other);
             site.settle();
             assertEquals(stored, site.pullAll("orders"));
             assertNull(site.retention().problem());
@@ -80,7 +70,7 @@ class LocalPacksTest {
             site.restart();
             site.ring.pull(TestRing.pullHeader("orders", 0, "*")).response(ResponseCode.SERVICE_NOT_AVAILABLE);
             site.view().packs().suspects().clear();
-            connectTo(other);
+            site.connectTo(other);
             site.settle();
             assertEquals(stored, site.pullAll("orders"));
             assertEquals(List.of(), site.losses());
@@ -92,7 +82,7 @@ class LocalPacksTest {
         try (FillingRing other = new FillingRing()) {
             moveBacklog(site);
             moveBacklog(other);
-            connectTo(other);
+            site.connectTo(other);
             LocalPack damaged = pack();
             flipBit(damaged.sizeBytes() - 100);
             site.timer.advance(PackScrub.FIRST_DELAY_MS);
@@ -106,7 +96,7 @@ class LocalPacksTest {
         try (FillingRing other = new FillingRing()) {
             moveBacklog(site);
             moveBacklog(other);
-            connectTo(other);
+            site.connectTo(other);
             LocalPack damaged = pack();
             flipBit(100);
             site.damagedPacks.add(damaged.name());

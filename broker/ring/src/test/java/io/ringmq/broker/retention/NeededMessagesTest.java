@@ -1,10 +1,9 @@
 package io.ringmq.broker.retention;
 
-import io.ringmq.broker.lite.LiteCommand;
-import io.ringmq.broker.state.ResultSink;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.lite.LiteCommand;
 import io.ringmq.broker.lite.LiteRing;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
@@ -13,6 +12,7 @@ import io.ringmq.broker.state.ArchiveCommand;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.broker.state.Records;
+import io.ringmq.broker.state.ResultSink;
 import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.remoting.body.LossBody;
@@ -163,8 +163,16 @@ class NeededMessagesTest {
         LiteRing lite = new LiteRing(site.ring, Entry.LEADER);
         lite.send("a1");
         long heldBytes = site.storage(LiteRing.PARENT).topics().get(0).heldBytes();
-        var subscribe = new LiteCommand.Subscribe(lite.parent().id(), LiteRing.GROUP, "client", LiteCommand.Action.ADD, LiteCommand.Start.PROGRESS, 0, List.of("a"));
-        io.ringmq.broker.state.Entry.of(site.view().appliedIndex() + 1, site.log().endOffset(), List.of(subscribe.toRecord()))
+        var subscribe = new LiteCommand.Subscribe(
+                lite.parent().id(),
+                LiteRing.GROUP,
+                "client",
+                LiteCommand.Action.ADD,
+                LiteCommand.Start.PROGRESS,
+                0,
+                List.of("a"));
+        io.ringmq.broker.state.Entry.of(
+                        site.view().appliedIndex() + 1, site.log().endOffset(), List.of(subscribe.toRecord()))
                 .applyTo(site.ring.parts(), ResultSink.NONE);
         assertTrue(heldBytes > 0);
         assertEquals(heldBytes, site.storage(LiteRing.PARENT).topics().get(0).heldBytes());

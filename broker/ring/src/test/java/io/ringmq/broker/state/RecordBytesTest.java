@@ -3,6 +3,7 @@ package io.ringmq.broker.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ringmq.broker.access.SecuredRing;
+import io.ringmq.broker.lite.LiteCommand;
 import io.ringmq.broker.lock.LeaderTime;
 import io.ringmq.broker.lock.LockCommand;
 import io.ringmq.broker.pop.GroupQueue;
@@ -17,6 +18,7 @@ import io.ringmq.broker.verify.VerifyCommand;
 import io.ringmq.remoting.cluster.QuotaRules.Kind;
 import io.ringmq.remoting.cluster.QuotaRules.Rate;
 import io.ringmq.remoting.message.LiteSettings;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -236,6 +238,19 @@ class RecordBytesTest {
                 quota.toRecord()));
     }
 
+    static List<Sample> keptMessages() {
+        var part = new LiteCommand.Keep.Part("a", 5, List.of(new QueueEntry(6, 7, 8, -1, 9)));
+        return List.of(
+                new Sample(
+                        RecordType.LITE_KEEP,
+                        "01000174000000020100000000000000030000000000000004000000010001610000000000000005000000010c0e100112",
+                        new LiteCommand.Keep("t", 2, LiteCommand.Keep.Step.CONTINUE, 3, 4, List.of(part)).toRecord()),
+                new Sample(
+                        RecordType.TRIM_QUEUES,
+                        "0100017400000002000000000000000300000000000000000000000000000004",
+                        new RetentionCommand.Trim("t", 2, 3, List.of(), List.of(), 4).toRecord()));
+    }
+
     static List<Sample> all() {
         return Stream.of(
                         topicsGroupsAndOffsets(),
@@ -244,7 +259,8 @@ class RecordBytesTest {
                         transactionsAndTimers(),
                         sends(),
                         users(),
-                        quotas())
+                        quotas(),
+                        keptMessages())
                 .flatMap(List::stream)
                 .toList();
     }
