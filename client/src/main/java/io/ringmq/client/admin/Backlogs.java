@@ -2,6 +2,7 @@ package io.ringmq.client.admin;
 
 import io.ringmq.remoting.body.BacklogBody;
 import io.ringmq.remoting.body.TopicBodies.TopicConfig;
+import io.ringmq.remoting.cluster.BacklogRisk;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.TopicRules;
 import io.ringmq.remoting.header.OffsetHeaders.ListBacklogsHeader;
@@ -62,6 +63,23 @@ public final class Backlogs {
         return read(ring -> Stream.ofNullable(configs.get(ring.name()))
                 .flatMap(before -> BacklogRules.ofChange(before, options.apply(before)).stream())
                 .toList());
+    }
+
+    /**
+     * Returns what a new {@code fileReservedTime} would put at risk. In each ring where it is shorter, those are the messages that no group
+     * reads or that are broadcast.
+     */
+    public BacklogReport ofLogRetention(Duration retention) {
+        BacklogReport shortened = read(ring -> RingSettings.list(ring).stream()
+                .filter(setting -> setting.key().equals("fileReservedTime")
+                        && retention.compareTo(Duration.ofHours(Long.parseLong(setting.value()))) < 0)
+                .map(setting -> BacklogRules.ALL)
+                .toList());
+        return new BacklogReport(
+                shortened.backlogs().stream()
+                        .filter(backlog -> BacklogRisk.UNNEEDED.covers(backlog.topic(), backlog.state()))
+                        .toList(),
+                shortened.unknownRings());
     }
 
     /** Returns the backlogs of the topics to which the setting {@code defaultTopicRetention} applies. */

@@ -33,7 +33,7 @@ public final class RingSettings {
                 .toList();
     }
 
-    private static List<RingSetting> list(RingAdminClient ring) {
+    static List<RingSetting> list(RingAdminClient ring) {
         return ring.inspect(RequestCode.INSPECT_SETTINGS, Map.of()).orElseThrow().objects("settings").stream()
                 .map(item -> RingSetting.of(ring.name(), item))
                 .toList();

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringmq.client.admin.Admin;
+import io.ringmq.client.admin.Backlog;
+import io.ringmq.client.admin.BacklogReport;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
 import io.ringmq.client.consumer.StartPosition;
@@ -75,6 +78,21 @@ class StorageCommandsIT {
                 .results()
                 .map(command -> command.group(1))
                 .toList();
+    }
+
+    @Test
+    void aShorterRetentionOfTheLogEndangersOnlyWhatNoGroupNeeds() {
+        fallBehind("log-needed", "log-slow", 1);
+        ringmq.ok("topic create log-unread -q 1");
+        send("log-unread", 2);
+        try (Admin admin = Admin.builder().nameservers(nameservers).build()) {
+            assertEquals(
+                    List.of(new Backlog("log-unread", "nobody", "unread", 2)),
+                    admin.backlogs().ofLogRetention(Duration.ofHours(1)).backlogs().stream()
+                            .filter(backlog -> backlog.topic().startsWith("log-"))
+                            .toList());
+            assertEquals(BacklogReport.NONE, admin.backlogs().ofLogRetention(Duration.ofDays(3650)));
+        }
     }
 
     @Test
