@@ -59,6 +59,7 @@ class ReachTest {
                     "record LITE_RESET",
                     "record LITE_SWEEP",
                     "request RESET_LITE_TOPIC"),
+            new Rare(List.of("lite"), List.of("retention"), "record LITE_KEEP"),
             new Rare(List.of("ordered-consumers"), List.of("upgrade"), "record OPEN_PRODUCER"),
             new Rare(List.of("raw-pops"), List.of(), "request QUERY_ASSIGNMENT"),
             new Rare(List.of("replies"), List.of(), "request SEND_REPLY_MESSAGE", "request SEND_REPLY_MESSAGE_V2"),

@@ -120,7 +120,7 @@ public final class KeptMessages {
     }
 
     /** Returns the first entries from one offset up to another. */
-    List<QueueEntry> read(long from, long to, int maxEntries) {
+    public List<QueueEntry> read(long from, long to, int maxEntries) {
         List<QueueEntry> entries = new ArrayList<>();
         scan(
                 Math.max(from, floor),

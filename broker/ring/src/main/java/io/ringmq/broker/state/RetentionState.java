@@ -122,7 +122,8 @@ public final class RetentionState implements StatePart {
         return deletions.get();
     }
 
-    /** Counts such a change of a topic: of its settings, or of a group that joins it or moves back in it. Only the apply thread may call this. */
+    /** Counts such a change of a topic: of its settings, or of a group that joins it or moves back in it. Only the apply thread may call this.
+     * The count decides which records are skipped, so a further caller needs a new feature level. */
     public void changed(StateBatch batch, String name) {
         Topic topic = isActive() ? catalog.find(name) : null;
         if (topic != null) {

@@ -19,7 +19,6 @@ import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.TopicNames;
-import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.check.DeletionRules.Circumstances;
 import io.ringmq.simulation.cluster.CommittedLog;
@@ -60,8 +59,12 @@ import java.util.stream.Stream;
 
 /** Finds the messages that a ring deletes, has the {@link LossModel} judge them, and tells the {@link RetentionModel} of them. */
 public final class DeletedMessages implements CommittedLog.Listener {
-    private static final Set<Byte> DELETING =
-            Set.of(RecordType.TRIM_QUEUES, RecordType.EXPIRE_MESSAGES, RecordType.ADD_PACK, RecordType.LITE_SWEEP);
+    private static final Set<Byte> DELETING = Set.of(
+            RecordType.TRIM_QUEUES,
+            RecordType.EXPIRE_MESSAGES,
+            RecordType.ADD_PACK,
+            RecordType.LITE_SWEEP,
+            RecordType.LITE_KEEP);
     private static final long SAMPLE_MS = 200;
 
     /** The time in which a leader learns that a disk has room again. */
@@ -211,7 +214,7 @@ public final class DeletedMessages implements CommittedLog.Listener {
             if (after == null || after.id() != before.id) {
                 continue;
             }
-            List<LossModel.Message> messages = deleted(before, then);
+            List<LossModel.Message> messages = deleted(before, then, types.contains(RecordType.LITE_SWEEP));
             List<Recorded> losses = new ArrayList<>(recorded.getOrDefault(before.name, List.of()));
             if (types.equals(Set.of(RecordType.LITE_SWEEP))) {
                 judgeExpiration(before, losses);
@@ -251,7 +254,7 @@ public final class DeletedMessages implements CommittedLog.Listener {
                     names.add(((Expire) ArchiveCommand.decode(records.type(), payload)).topic());
                 case RecordType.ADD_PACK ->
                     names.add(((AddPack) ArchiveCommand.decode(records.type(), payload)).topic());
-                case RecordType.LITE_SWEEP -> names.add(LiteTraffic.TOPIC);
+                case RecordType.LITE_SWEEP, RecordType.LITE_KEEP -> names.add(LiteTraffic.TOPIC);
                 default -> {}
             }
         }
@@ -304,8 +307,25 @@ public final class DeletedMessages implements CommittedLog.Listener {
         return added;
     }
 
-    private List<LossModel.Message> deleted(TopicProgress before, Circumstances then) {
+    /** @param isSweep whether lite topics lose messages because they expire, which is judged separately */
+    private List<LossModel.Message> deleted(TopicProgress before, Circumstances then, boolean isSweep) {
         List<LossModel.Message> messages = new ArrayList<>();
+        LiteCursors after =
+                before.lite == null ? null : new LiteCursors(BudgetsAndKeys.stored(replay.store), before.id);
+        Set<Long> kept = after == null ? Set.of() : after.kept;
+        if (before.lite != null && after != null && !isSweep) {
+            // A lite topic can lose a message before and after the start of its parent passes it.
+            for (long offset : before.lite.names.keySet()) {
+                boolean isLost = offset < before.starts.getOrDefault(0, 0L)
+                        ? before.lite.kept.contains(offset) && !kept.contains(offset)
+                        : !after.names.containsKey(offset) && !rules.wasDeletedBeforeUpgrade(before, 0, offset);
+                if (isLost) {
+                    QueueEntry message =
+                            replay.entries(before.id, 0, offset, offset + 1).get(0);
+                    messages.add(lost(before, 0, message, before.liteNeeds(offset), then));
+                }
+            }
+        }
         before.starts.forEach((queueId, start) -> {
             for (QueueEntry message : replay.entries(
                     before.id, queueId, start, replay.state.queues().start(before.name, queueId))) {
@@ -314,30 +334,57 @@ public final class DeletedMessages implements CommittedLog.Listener {
                     // A group without an offset begins at the first message that is left.
                     needs.keySet().removeIf(group -> !before.hasOffset(group, queueId));
                 }
-                messages.add(deleted(before, queueId, message, needs, then));
+                passed(before, queueId, message);
+                if (kept.contains(message.queueOffset())) {
+                    // Only the ordinary readers of the parent cannot get it any more.
+                    needs.keySet()
+                            .removeAll(before.liteNeeds(message.queueOffset()).keySet());
+                    messages.add(judged(before, queueId, message, needs, then));
+                } else {
+                    messages.add(lost(before, queueId, message, needs, then));
+                }
             }
         });
         return messages;
     }
 
-    /** Tells the models of a deleted message, and returns it as it must be judged. */
-    private LossModel.Message deleted(
-            TopicProgress topic, int queueId, QueueEntry message, Map<String, Need> needs, Circumstances then) {
-        QueueModel.Queue queue = new QueueModel.Queue(topic.name, ring.name, queueId);
-        WireMessage stored = MessageLayout.read(ring.log.message(message));
-        String text = ReceivedMessage.of(new MessageQueue(topic.name, ring.name, queueId), stored)
+    /** Tells the models of a message that the start of its queue has passed. */
+    private void passed(TopicProgress topic, int queueId, QueueEntry message) {
+        simulation
+                .model(RetentionModel.class)
+                .deleted(new RetentionModel.Deleted(
+                        new QueueModel.Queue(topic.name, ring.name, queueId),
+                        topic.id,
+                        message.queueOffset(),
+                        text(topic, queueId, message),
+                        MessageProperties.parse(
+                                MessageLayout.read(ring.log.message(message)).properties())));
+    }
+
+    private String text(TopicProgress topic, int queueId, QueueEntry message) {
+        return ReceivedMessage.of(
+                        new MessageQueue(topic.name, ring.name, queueId), MessageLayout.read(ring.log.message(message)))
                 .text();
-        RetentionModel retention = simulation.model(RetentionModel.class);
-        retention.deleted(new RetentionModel.Deleted(
-                queue, topic.id, message.queueOffset(), text, MessageProperties.parse(stored.properties())));
+    }
+
+    /** Tells the models of a message that nobody can get any more, and returns it as it must be judged. */
+    private LossModel.Message lost(
+            TopicProgress topic, int queueId, QueueEntry message, Map<String, Need> needs, Circumstances then) {
         if (!topic.name.equals(SystemTopics.SCHEDULE) && !TopicNames.isDeadLetter(topic.name)) {
             Set<String> finished = new HashSet<>(needs.keySet());
             finished.removeIf(group -> needs.get(group) != Need.FINISHED);
             String owner = TopicNames.isRetry(topic.name) ? TopicNames.groupOfRetry(topic.name) : null;
-            retention.lost(new RetentionModel.Loss(text, owner, finished));
+            simulation
+                    .model(RetentionModel.class)
+                    .lost(new RetentionModel.Loss(text(topic, queueId, message), owner, finished));
         }
+        return judged(topic, queueId, message, needs, then);
+    }
+
+    private LossModel.Message judged(
+            TopicProgress topic, int queueId, QueueEntry message, Map<String, Need> needs, Circumstances then) {
         return new LossModel.Message(
-                queue + " at offset " + message.queueOffset(),
+                new QueueModel.Queue(topic.name, ring.name, queueId) + " at offset " + message.queueOffset(),
                 needs,
                 rules.causes(replay, topic, queueId, message, then),
                 rules.release(replay, topic, message.physicalOffset(), then));
@@ -354,7 +401,8 @@ public final class DeletedMessages implements CommittedLog.Listener {
                 replica.node.maxLogBytes,
                 Map.of(),
                 simulation.model(ClockModel.class).spreadMs(0, nowMs));
-        LossModel.Message judged = deleted(topic, queueId, message, needs, then);
+        passed(topic, queueId, message);
+        LossModel.Message judged = lost(topic, queueId, message, needs, then);
         // A replica that awaits a copy makes room for it, and cannot lead.
         if (!replica.needsCopy()) {
             model.deleted(List.of(
@@ -377,7 +425,7 @@ public final class DeletedMessages implements CommittedLog.Listener {
         List<LossModel.Message> messages = new ArrayList<>();
         cursors.names.forEach((position, name) -> {
             if (!left.contains(position)) {
-                boolean wasGone = position < before.starts.getOrDefault(0, 0L)
+                boolean wasGone = (position < before.starts.getOrDefault(0, 0L) && !cursors.kept.contains(position))
                         || rules.wasDeletedBeforeUpgrade(before, 0, position);
                 messages.add(new LossModel.Message(
                         "the lite topic " + name + " of " + ring.name + " at offset " + position,

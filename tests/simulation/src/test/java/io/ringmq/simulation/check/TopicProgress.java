@@ -160,15 +160,21 @@ final class TopicProgress {
         earlier = lite == null ? null : cursors;
     }
 
+    /** Returns what a message of a parent is to the groups that are bound to it. */
+    Map<String, Need> liteNeeds(long offset) {
+        Map<String, Need> needs = lite == null ? new TreeMap<>() : lite.needs(offset);
+        Map<String, Need> lower = earlier == null ? Map.of() : earlier.needs(offset);
+        needs.replaceAll((group, need) -> Collections.min(List.of(need, lower.getOrDefault(group, need))));
+        return needs;
+    }
+
     boolean hasOffset(String group, int queueId) {
         return offsets.contains(List.of(group, queueId));
     }
 
     /** Returns what a message is to each group that the ring knows, and to whoever else it is kept for. */
     Map<String, Need> needs(int queueId, long offset) {
-        Map<String, Need> needs = lite == null ? new TreeMap<>() : lite.needs(offset);
-        Map<String, Need> lower = earlier == null ? Map.of() : earlier.needs(offset);
-        needs.replaceAll((group, need) -> Collections.min(List.of(need, lower.getOrDefault(group, need))));
+        Map<String, Need> needs = liteNeeds(offset);
         for (Claim claim : claims.getOrDefault(queueId, List.of())) {
             needs.merge(
                     claim.group,

@@ -1,6 +1,7 @@
 package io.ringmq.simulation.cluster;
 
 import io.ringmq.broker.ring.Ring;
+import io.ringmq.broker.state.KeptMessages;
 import io.ringmq.broker.state.LocalPacks;
 import io.ringmq.broker.state.RetainedTopic;
 import io.ringmq.broker.state.SharedState;
@@ -69,6 +70,9 @@ public final class PackedMessages {
                 Unreadable found = entries.size() < count
                         ? new Unreadable(name, id, from, "the index lacks it")
                         : unreadable(state, name, id, entries, logStart);
+                if (found == null && state.kept(name, id) != null) {
+                    found = unreadable(state, name, id, kept(Objects.requireNonNull(state.kept(name, id))), logStart);
+                }
                 if (found != null) {
                     return found;
                 }
@@ -101,6 +105,10 @@ public final class PackedMessages {
         } catch (IOException e) {
             return new Unreadable(topic, queueId, offset, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static List<QueueEntry> kept(KeptMessages kept) {
+        return kept.read(kept.floor(), kept.start(), Integer.MAX_VALUE);
     }
 
     private static void requireKey(SharedState state, String topic, WireMessage message, long position) {

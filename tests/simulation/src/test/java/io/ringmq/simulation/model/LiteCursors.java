@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The progress of groups in the lite topics of one parent, read from their rows. Positions are offsets of the parent. */
@@ -19,12 +21,16 @@ public final class LiteCursors {
     /** The names of the lite topics, by the positions of their messages. */
     public final NavigableMap<Long, String> names = new TreeMap<>();
 
+    /** The positions that stay when the start of the parent passes them. */
+    public final Set<Long> kept;
+
     private final Map<Long, Group> groups = new TreeMap<>();
 
     /** A group, with its first unfinished position in each lite topic to which it has ever subscribed. */
     private record Group(String name, long start, boolean awaitsSweep, Map<String, Long> unfinished) {}
 
     public LiteCursors(StoredState state, int parent) {
+        kept = kept(state, parent);
         long sweptChange = of(state, parent, 'P')
                 .mapToLong(entry -> entry.value().getLong(41))
                 .sum();
@@ -38,6 +44,22 @@ public final class LiteCursors {
                 .forEach(entry ->
                         names.put(entry.value().getLong(), entry.name().substring(5, entry.keyBytes().length - 9)));
         of(state, parent, 'N').forEach(entry -> readRow(entry.name().substring(5), skip(entry.value(), 1)));
+    }
+
+    /** Returns the positions of a parent's kept messages from its floor on. */
+    private static Set<Long> kept(StoredState state, int parent) {
+        long floor = retained(state, 'J', parent)
+                .mapToLong(entry -> entry.value().getLong())
+                .sum();
+        return retained(state, 'K', parent)
+                .map(entry -> entry.key().getLong(5))
+                .filter(position -> position >= floor)
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<StoredState.Entry> retained(StoredState state, char kind, int parent) {
+        return state.of("ARCHIVE").stream()
+                .filter(entry -> entry.keyBytes()[0] == kind && entry.key().getInt(1) == parent);
     }
 
     private static Stream<StoredState.Entry> of(StoredState state, int parent, char kind) {
