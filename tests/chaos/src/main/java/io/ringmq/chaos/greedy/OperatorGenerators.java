@@ -37,7 +37,9 @@ final class OperatorGenerators {
     private OperatorGenerators() {}
 
     static List<RemotingGenerator> all() {
-        return Stream.of(users(), ring(), explained()).flatMap(List::stream).toList();
+        return Stream.of(users(), ring(), storage(), explained())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<RemotingGenerator> users() {
@@ -134,6 +136,16 @@ final class OperatorGenerators {
                                 d -> d.request("task", "Goodbye", "client", d.next()))
                         .orResponse(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "grpcPort"),
                 RemotingGenerator.of("digest", RequestCode.GET_DIGEST, SURVEY, d -> d.request("id", d.next())));
+    }
+
+    private static List<RemotingGenerator> storage() {
+        return List.of(
+                RemotingGenerator.of(
+                        "purge",
+                        RequestCode.PURGE_TOPIC,
+                        USE,
+                        d -> d.request("topic", RingFixture.WIDE, "beforePosition", 0)),
+                RemotingGenerator.of("dismiss-losses", RequestCode.DISMISS_LOSSES, USE, d -> d.request("sequence", 0)));
     }
 
     /** Returns generators for the unsupported requests, which always get an explanation. */

@@ -35,6 +35,8 @@ final class SurveyGenerators {
                 plain("all-groups", RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG),
                 plain("all-offsets", RequestCode.GET_ALL_CONSUMER_OFFSET),
                 plain("all-backlogs", RequestCode.LIST_BACKLOGS),
+                plain("all-storage", RequestCode.DESCRIBE_STORAGE),
+                plain("all-losses", RequestCode.LIST_LOSSES),
                 plain("all-delay-offsets", RequestCode.GET_ALL_DELAY_OFFSET),
                 plain("all-producers", RequestCode.GET_ALL_PRODUCER_INFO),
                 plain("all-request-modes", RequestCode.GET_ALL_MESSAGE_REQUEST_MODE),
@@ -54,6 +56,7 @@ final class SurveyGenerators {
                 ofWide("topic-figures", RequestCode.GET_TOPIC_STATS_INFO),
                 ofWide("group-figures", RequestCode.GET_CONSUME_STATS).withPriorityPatterns(LoadPattern.FLOOD),
                 ofWide("explain-group", RequestCode.EXPLAIN_GROUP),
+                ofWide("topic-storage", RequestCode.DESCRIBE_STORAGE),
                 ofWide("senders", RequestCode.LIST_SENDERS),
                 RemotingGenerator.of(
                         "history",
@@ -137,6 +140,12 @@ final class SurveyGenerators {
         return List.of(
                 RemotingGenerator.of(
                         "console-largest", RequestCode.BROWSE_TOPIC, SURVEY, d -> browse(d, RingFixture.LARGE)),
+                RemotingGenerator.of(
+                        "stored-messages",
+                        RequestCode.READ_STORED_MESSAGES,
+                        SURVEY,
+                        d -> d.request(
+                                "topic", RingFixture.LARGE, "queueId", 0, "queueOffset", 0, "maxMessages", ROWS)),
                 RemotingGenerator.of(
                         "console-every-queue", RequestCode.BROWSE_TOPIC, SURVEY, d -> browse(d, RingFixture.WIDE)),
                 RemotingGenerator.of(
