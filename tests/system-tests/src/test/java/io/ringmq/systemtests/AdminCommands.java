@@ -167,7 +167,7 @@ final class AdminCommands {
                 works("getBrokerConfig -b {leader}", "fileReservedTime"),
                 refused("updateBrokerConfig -b {leader} -k segmentBytes -v 1", "CODE: 16", "rolling-restart"),
                 works("cleanExpiredCQ -b {leader}", "success"),
-                refused("deleteExpiredCommitLog -b {leader}", "CODE: 3", "maxLogBytes"));
+                refused("deleteExpiredCommitLog -b {leader}", "CODE: 3", "ringmq topic purge"));
     }
 
     private static List<Use> exports() {

@@ -1,7 +1,5 @@
 package io.ringmq.systemtests;
 
-import io.ringmq.server.explain.Story.Event;
-import io.netty.util.concurrent.Promise;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

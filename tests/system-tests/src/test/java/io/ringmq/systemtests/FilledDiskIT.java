@@ -100,6 +100,9 @@ class FilledDiskIT {
                 "the topics",
                 TIMEOUT,
                 () -> shell.run("topic create orders old --queues 1", "").exitCode() == 0);
+        // Without a group that needs them, the full disk deletes the messages that the other groups have finished.
+        shell.ok("group create stopped");
+        shell.ok("group reset stopped orders --to first --yes");
         awaitReserve(disk);
         CompletableFuture<CommandRun> refused = new CompletableFuture<>();
         var unused = inThread(() -> refused.complete(sendUntilRefused(shell)));

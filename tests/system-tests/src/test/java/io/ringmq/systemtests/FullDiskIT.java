@@ -59,6 +59,8 @@ class FullDiskIT {
         LocalCluster cluster = harness.cluster();
         StockClient stock = harness.stock(StockVersion.V5_5_0);
         cluster.createTopic("full", 1);
+        // This group stops at offset 0, so that reading frees no space.
+        var unused = stock.run("StockPullConsumer", TIMEOUT, "--topic", "full", "--group", "stopped");
         List<String> acked = new ArrayList<>();
         EventLog last = new EventLog();
         for (int round = 0; round < MAX_ROUNDS && !last.has("failed"); round++) {

@@ -347,6 +347,7 @@ class ReceiveHandlerTest {
         ring.send("t", "b", "");
         ring.timer.advance(1_001);
         ring.closedBecause = "the disk is full";
+        ring.hasReserve = false;
         assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
         ring.closedBecause = null;
 
@@ -374,6 +375,7 @@ class ReceiveHandlerTest {
         send(0, 0, "c");
         request.setAutoRenew(push);
         ring.closedBecause = "the disk is full";
+        ring.hasReserve = false;
         for (int i = 0; i < refusals; i++) {
             assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
             ring.timer.advance(10_100);
@@ -399,6 +401,7 @@ class ReceiveHandlerTest {
         send(0, 0, "b");
         send(1, 0, "other");
         ring.closedBecause = "the disk is full";
+        ring.hasReserve = false;
 
         assertEquals(
                 expected,
@@ -427,6 +430,7 @@ class ReceiveHandlerTest {
         receive(Carrier.NONE);
         ring.timer.advance(1_001);
         ring.closedBecause = "the disk is full";
+        ring.hasReserve = false;
         assertEquals(List.of("MESSAGE_NOT_FOUND"), receive(Carrier.NONE));
         ring.closedBecause = null;
 
