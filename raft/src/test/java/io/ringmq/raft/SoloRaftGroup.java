@@ -58,7 +58,7 @@ public final class SoloRaftGroup implements RaftGroup {
     public final List<RaftPeer> learners = new ArrayList<>();
 
     private long appliedIndex;
-    private volatile boolean leading = true;
+    private volatile boolean leading;
     private volatile boolean member = true;
     private volatile @Nullable RaftPeer followed;
     private List<? extends ProposedRecord> lacking = List.of();
@@ -71,11 +71,24 @@ public final class SoloRaftGroup implements RaftGroup {
 
     /** Creates a group that owns the log; {@link #close()} closes it. */
     public SoloRaftGroup(String name, CommitLog log, LogApplier applier) {
+        this(name, log, applier, true);
+    }
+
+    /** Creates a group that, unless it leads at once, applies nothing until {@link #elect}. */
+    public SoloRaftGroup(String name, CommitLog log, LogApplier applier, boolean leads) {
         this.name = name;
         this.log = log;
         this.applier = applier;
         this.term = log.term(log.lastIndex()) + 1;
         this.appliedIndex = applier.appliedIndex();
+        if (leads) {
+            elect();
+        }
+    }
+
+    /** Applies the rest of the log, and begins to lead. */
+    public void elect() {
+        leading = true;
         replay();
         append(FrameType.NOOP, 0, ByteBuffer.allocate(0));
         applier.leaderChanged(SELF, term);

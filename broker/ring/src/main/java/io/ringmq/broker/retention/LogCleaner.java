@@ -148,6 +148,11 @@ final class LogCleaner {
     private boolean advance(DiskReport own, long nowMs) throws IOException {
         CommitLog log = group.log();
         LocalPack last = view.packs().before(Long.MAX_VALUE);
+        // After a crash, a pack may have messages that the state has yet to apply again. They would count as deleted.
+        if (last != null
+                && last.to() > Math.max(log.startOffset(), view.archive().endOfFullSegments(log))) {
+            return false;
+        }
         packedTo = Math.max(Math.max(packedTo, log.startOffset()), last == null ? 0 : last.to());
         long end = limit.find(own, packedTo);
         boolean isActive = view.retention().isActive();

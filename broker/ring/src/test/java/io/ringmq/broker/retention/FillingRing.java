@@ -65,7 +65,10 @@ final class FillingRing implements AutoCloseable {
     }
 
     private TestRing open() {
-        TestRing opened = TestRing.archiving(timer, files, state, null);
+        return onThisDisk(TestRing.archiving(timer, files, state, null));
+    }
+
+    private TestRing onThisDisk(TestRing opened) {
         opened.nameservers.brokers = Map.of();
         opened.disk = () -> new DiskUsage(usedBytes(), DISK_BYTES - usedBytes());
         ((SoloRaftGroup) opened.group()).snapshots = new Truncating();
@@ -77,6 +80,15 @@ final class FillingRing implements AutoCloseable {
         state.flush();
         state = state.crash();
         ring = open();
+    }
+
+    /** Loses what the state has not flushed, and applies the log again only after a while without a leader. */
+    void crash() {
+        ring.close();
+        state = state.crash();
+        ring = onThisDisk(TestRing.leaderless(timer, files, state));
+        settle();
+        ((SoloRaftGroup) ring.group()).elect();
     }
 
     void connectTo(FillingRing other) {

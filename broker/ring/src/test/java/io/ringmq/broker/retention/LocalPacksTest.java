@@ -119,6 +119,24 @@ class LocalPacksTest {
     }
 
     @Test
+    void aPackKeepsTheMessagesThatTheStateHasYetToApplyAgainAfterACrash() {
+        site.takesSnapshots = false;
+        site.group("billing").commit("orders", 0, 0);
+        site.send("orders", 100);
+        site.state.flush();
+        site.send("orders", 200);
+        site.churn(31);
+        assertTrue(site.view().packs().sizeBytes() > 0);
+
+        site.takesSnapshots = true;
+        site.crash();
+        site.churn(10);
+
+        assertTrue(site.log().startOffset() > 0);
+        assertEquals(300, site.pullAll("orders").size());
+    }
+
+    @Test
     void noDamagedByteGivesAWrongMessage() throws IOException {
         site.group("billing").commit("orders", 0, 0);
         site.group("billing").send("orders", 0, "a", "b", "c");

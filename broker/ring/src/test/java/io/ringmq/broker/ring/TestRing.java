@@ -228,11 +228,18 @@ public final class TestRing implements AutoCloseable {
                 files,
                 null,
                 state,
-                archive);
+                archive,
+                true);
+    }
+
+    /** Returns a ring that has not applied its log beyond its state, as after a crash until {@link SoloRaftGroup#elect}. */
+    public static TestRing leaderless(ManualTimer timer, MemoryDisk files, StateStore state) {
+        RingSettings settings = settings(IDENTITY, new AutoCreation(true, 8, true), DelayLevels.standard());
+        return new TestRing(settings, timer, files, null, state, null, false);
     }
 
     private TestRing(RingSettings settings, ManualTimer timer, MemoryDisk files, @Nullable AccessControl control) {
-        this(settings, timer, files, control, new MemoryStateStore(), null);
+        this(settings, timer, files, control, new MemoryStateStore(), null, true);
     }
 
     private TestRing(
@@ -241,7 +248,8 @@ public final class TestRing implements AutoCloseable {
             MemoryDisk files,
             @Nullable AccessControl control,
             StateStore state,
-            @Nullable Function<Executor, ArchiveTarget> archive) {
+            @Nullable Function<Executor, ArchiveTarget> archive,
+            boolean leads) {
         this.timer = timer;
         this.files = files;
 
@@ -281,7 +289,7 @@ public final class TestRing implements AutoCloseable {
                 state,
                 EntryGuard.NONE,
                 new Flag(),
-                applier -> new SoloRaftGroup("ring-0", openLog(files), applier));
+                applier -> new SoloRaftGroup("ring-0", openLog(files), applier, leads));
         group = (SoloRaftGroup) ring.group();
     }
 
