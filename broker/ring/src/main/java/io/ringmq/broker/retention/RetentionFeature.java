@@ -1,5 +1,6 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.remoting.body.StorageBody.Forecast;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
@@ -7,11 +8,13 @@ import io.ringmq.broker.cluster.FanOut;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.lite.LiteView;
+import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.time.RingClock;
 import io.ringmq.broker.time.Timer;
@@ -296,8 +299,12 @@ public final class RetentionFeature implements Feature {
      *
      * @throws RefusedException if the disks or the topic's size limit have no room for it
      */
-    public void requireSpace(TopicConfig topic, long bytes) {
-        String text = refused.get(topic.name());
+    public void requireSpace(TopicConfig topic, long bytes, String properties) {
+        Map<String, String> texts = refused;
+        boolean waitsAtFullLevels = texts.containsKey(SystemTopics.SCHEDULE)
+                && !TopicNames.isRetry(topic.name())
+                && MessageRecords.delayLevel(properties) > 0;
+        String text = texts.get(waitsAtFullLevels ? SystemTopics.SCHEDULE : topic.name());
         if (text != null) {
             throw new RefusedException(Refusal.Reason.OVER_BUDGET, text);
         }

@@ -343,9 +343,9 @@ final class RingFeatures {
                 new DeduplicationLimits(view, parts.sent(), parts.producers(), proposals.budgets()),
                 rows,
                 lite,
-                (topic, bytes) -> {
+                (topic, bytes, properties) -> {
                     archive.indexBudget().requireSpace(topic.name());
-                    retention.requireSpace(topic, bytes);
+                    retention.requireSpace(topic, bytes, properties);
                 },
                 transactions::half,
                 replies::trackingRequesters);

@@ -58,7 +58,7 @@ final class SendRouting {
                     Reason.FORBIDDEN, "the topic[" + send.topic() + "] sending message is forbidden");
         }
         requireQueue(send, topic.config());
-        space.require(topic.config(), send.sizeBytes());
+        space.require(topic.config(), send.sizeBytes(), send.properties());
         if (isExhaustedRetry(send)) {
             String group = groupName(send.topic());
             return new Destination(topics.internal(call.caller(), TopicNames.deadLetter(group), 1), 0, true);

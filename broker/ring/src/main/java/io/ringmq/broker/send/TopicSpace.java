@@ -6,5 +6,5 @@ import io.ringmq.broker.state.TopicConfig;
 @FunctionalInterface
 public interface TopicSpace {
     /** Counts a send, or throws a {@link io.ringmq.broker.call.RefusedException}. */
-    void require(TopicConfig topic, long bytes);
+    void require(TopicConfig topic, long bytes, String properties);
 }

@@ -87,6 +87,23 @@ class FullDiskTest {
     }
 
     @Test
+    void delayedMessagesThatFillTheDiskAreRefusedAndOthersAreNot() {
+        String delayed = "DELAY\1" + 18 + "\2";
+        for (int i = 0; i < 36 * 32; i++) {
+            site.trySend("orders", 0, 32 << 10, delayed);
+        }
+        site.settle();
+
+        String refusal = String.valueOf(site.trySend("orders", 0, 10, delayed)
+                .response(ResponseCode.SYSTEM_BUSY)
+                .remark());
+        assertTrue(refusal.contains("wait at a delay level"), refusal);
+        site.send("orders", 1);
+        site.group("billing").sendBack("orders", 0, 0, 1);
+        site.trySend("%RETRY%billing", 0, 10, delayed).response(ResponseCode.SUCCESS);
+    }
+
+    @Test
     void aRetryTopicIsNeitherRefusedNorReportedAsRefused() {
         site.ring.createTopic("%RETRY%billing", 1);
         site.send("%RETRY%billing", 3_000);
