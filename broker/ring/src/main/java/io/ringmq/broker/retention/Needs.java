@@ -133,7 +133,8 @@ final class Needs {
         } else if (TopicNames.isDeadLetter(name)) {
             String owner = name.substring(TopicNames.deadLetter("").length());
             needs.add(new Need(owner, hasExpired(owner) ? Kind.EXPIRED : Kind.DEAD_LETTERS, firstOpen(name)));
-        } else if (!hasGroups && name.equals(SystemTopics.TRANSACTION_CHECK_EXCEEDED)) {
+        } else if (name.equals(SystemTopics.TRANSACTION_CHECK_EXCEEDED)
+                && needs.stream().noneMatch(need -> need.kind().needsMessages())) {
             needs.add(new Need(Holder.NOBODY, Kind.TRANSACTIONS, firstOpen(name)));
         } else if (!hasGroups && !topic.compacted() && !SystemTopics.isSystem(name)) {
             needs.add(new Need(Holder.NOBODY, Kind.UNREAD, young));

@@ -65,8 +65,7 @@ final class Readers {
                 boolean counts = topic != null
                         && view.group(group) != null
                         && !SystemTopics.isSystemGroup(group)
-                        && !TopicNames.isRetry(name)
-                        && view.usedQueues(name).length > 0;
+                        && !TopicNames.isRetry(name);
                 if (topic != null && counts && (profile.isBroadcasting() || view.isNewGroup(group, name))) {
                     readers.add(new Reader(
                             topic.id(), group, profile.isBroadcasting(), profile.isBroadcasting() ? position : 0));

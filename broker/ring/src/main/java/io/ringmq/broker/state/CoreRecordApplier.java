@@ -202,6 +202,9 @@ final class CoreRecordApplier implements StatePart {
             return new Skipped();
         }
         if (mayExpireWithBacklog) {
+            remaining.addAll(expiry.subscribed());
+            // The leader may have looked before the group was among the expired ones, and after its reader had ended.
+            expiry.subscribed().forEach(topic -> shared.retention().changed(batch, topic));
             shared.expired().put(batch, group, remaining, offsets, catalog);
         } else {
             shared.expired().put(batch, group, remaining, physicalOffset);

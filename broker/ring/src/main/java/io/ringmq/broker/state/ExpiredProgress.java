@@ -88,22 +88,22 @@ public final class ExpiredProgress {
     }
 
     /**
-     * Records the offsets at which a group stopped. Call this before removing them. Earlier records for other queues
+     * Records the topics of a group, and the offsets at which it stopped. Call this before removing them. Earlier records for other queues
      * are kept.
      */
     void put(StateBatch batch, String group, Set<String> topicNames, OffsetView committed, CatalogState catalog) {
-        Set<String> consumed = new TreeSet<>();
+        Set<String> consumed = new TreeSet<>(topicNames);
+        consumed.removeIf(topic -> catalog.find(topic) == null);
         Map<QueueKey, Long> finalOffsets =
                 new TreeMap<>(Comparator.comparingInt(QueueKey::topicId).thenComparingInt(QueueKey::queueId));
         committed.committedOffsets(group).forEach((queue, offset) -> {
             Topic topic = catalog.find(queue.topic());
             if (topic != null && topicNames.contains(queue.topic())) {
                 boolean isPending = committed.pendingReset(group, queue.topic(), queue.queueId()) >= 0;
-                consumed.add(queue.topic());
                 finalOffsets.put(new QueueKey(topic.id(), queue.queueId()), isPending ? PENDING - offset : offset);
             }
         });
-        if (!finalOffsets.isEmpty()) {
+        if (!consumed.isEmpty()) {
             remember(group);
             unwritten.put(group, new FinalProgress(consumed, 0, finalOffsets));
             long groupHash = NameHash.of(group);

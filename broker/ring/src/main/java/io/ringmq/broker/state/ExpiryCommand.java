@@ -9,7 +9,8 @@ import java.util.List;
  *
  * <pre>
  *  MARK_GROUPS    version 1, elapsed (ms) 8, idle names, active names
- *  EXPIRE_GROUP   version 1, group text, idle since (ms) 8, sum of end offsets 8, with-configuration flag, topic names
+ *  EXPIRE_GROUP   version 1, group text, idle since (ms) 8, sum of end offsets 8, with-configuration flag, topic names,
+ *                 and unless there are none: names of subscribed topics
  *
  *  names  count 4, text * count
  * </pre>
@@ -46,14 +47,31 @@ public sealed interface ExpiryCommand extends StateCommand {
      *     topics in which the group has progress
      * @param withConfig whether the group itself is deleted too
      * @param topics the group's retry and dead-letter topics, which are deleted
+     * @param subscribed the topics in which it is a {@link RetentionCommand.Reader} without offsets; only from feature level 6 on
      */
-    record ExpireGroup(String group, long idleSinceMs, long endOffsetSum, boolean withConfig, List<String> topics)
+    record ExpireGroup(
+            String group,
+            long idleSinceMs,
+            long endOffsetSum,
+            boolean withConfig,
+            List<String> topics,
+            List<String> subscribed)
             implements ExpiryCommand {
+        public ExpireGroup(String group, long idleSinceMs, long endOffsetSum, boolean withConfig, List<String> topics) {
+            this(group, idleSinceMs, endOffsetSum, withConfig, topics, List.of());
+        }
+
         static ExpireGroup decode(ByteBuffer payload) {
             return PayloadReader.readVersioned(
                     "EXPIRE_GROUP",
                     payload,
-                    in -> new ExpireGroup(in.getText(), in.getLong(), in.getLong(), in.getBoolean(), readNames(in)));
+                    in -> new ExpireGroup(
+                            in.getText(),
+                            in.getLong(),
+                            in.getLong(),
+                            in.getBoolean(),
+                            readNames(in),
+                            in.hasMore() ? readNames(in) : List.of()));
         }
 
         @Override
@@ -69,6 +87,9 @@ public sealed interface ExpiryCommand extends StateCommand {
                             .putLong(endOffsetSum)
                             .putBoolean(withConfig),
                     topics);
+            if (!subscribed.isEmpty()) {
+                writeNames(out, subscribed);
+            }
         }
     }
 

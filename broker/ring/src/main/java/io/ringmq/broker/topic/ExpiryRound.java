@@ -7,8 +7,10 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.IdleGroups;
 import io.ringmq.broker.state.IdleGroups.GroupOrigin;
 import io.ringmq.broker.state.IdleGroups.IdleMark;
+import io.ringmq.broker.state.RetentionCommand.Reader;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
+import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.store.record.ProposedRecord;
@@ -47,6 +49,9 @@ final class ExpiryRound {
     /** The retry topics of both kinds, by group. */
     private final Map<String, List<String>> retryTopics = new HashMap<>();
 
+    /** The topics that a group has subscribed to without finishing anything, by group. */
+    private final Map<String, List<String>> subscribedTopics = new HashMap<>();
+
     ExpiryRound(SharedState state, AutoCreation autoCreation, Predicate<String> connected, LongSupplier delayedFrom) {
         this.state = state;
         this.idle = state.idleGroups();
@@ -65,6 +70,21 @@ final class ExpiryRound {
                 .forEach(topic -> retryTopics
                         .computeIfAbsent(TopicNames.groupOfRetry(topic), group -> new ArrayList<>(1))
                         .add(topic));
+        findSubscribedTopics();
+    }
+
+    private void findSubscribedTopics() {
+        Map<Integer, List<Reader>> readers = state.retention().readers().stream()
+                .filter(reader -> !reader.broadcasts())
+                .collect(Collectors.groupingBy(Reader::topicId));
+        for (TopicConfig config : readers.isEmpty() ? List.<TopicConfig>of() : state.topics()) {
+            Topic topic = state.find(config.name());
+            for (Reader reader : topic == null ? List.<Reader>of() : readers.getOrDefault(topic.id(), List.of())) {
+                subscribedTopics
+                        .computeIfAbsent(reader.group(), group -> new ArrayList<>(1))
+                        .add(config.name());
+            }
+        }
     }
 
     /** Returns the record that marks groups as idle or active, or no record while no group is idle. */
@@ -189,8 +209,15 @@ final class ExpiryRound {
         }
         boolean withConfig =
                 idle.origin(group) == GroupOrigin.FIRST_USE && !hasMessages(TopicNames.deadLetter(group), null);
-        return withConfig || !deleted.isEmpty() || state.sizes().offsetsOf(group) > 0
-                ? new ExpireGroup(group, mark.sinceMs(), endOffsetSum, withConfig, deleted)
+        List<String> subscribed = subscribedTopics.getOrDefault(group, List.of()).stream()
+                .filter(topic -> state.isNewGroup(group, topic))
+                .sorted()
+                .toList();
+        return withConfig
+                        || !deleted.isEmpty()
+                        || !subscribed.isEmpty()
+                        || state.sizes().offsetsOf(group) > 0
+                ? new ExpireGroup(group, mark.sinceMs(), endOffsetSum, withConfig, deleted, subscribed)
                 : null;
     }
 

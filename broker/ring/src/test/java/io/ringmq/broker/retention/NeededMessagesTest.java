@@ -1,6 +1,7 @@
 package io.ringmq.broker.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.lite.LiteCommand;
@@ -221,6 +222,52 @@ class NeededMessagesTest {
         site.settle();
         assertEquals(0, site.pullAll("orders").size());
         assertEquals(List.of(), site.view().retention().readers());
+    }
+
+    @Test
+    void aGroupThatHasSubscribedToAnEmptyTopicNeedsWhatArrivesAfterItHasLeft() {
+        site.heartbeat("early", "CLUSTERING", "orders");
+        site.settle();
+        site.restart();
+        site.send("orders", 5);
+
+        weekend();
+
+        assertEquals(5, site.pullAll("orders").size());
+    }
+
+    @Test
+    void aGroupThatExpiresBeforeItHasFinishedAnythingKeepsItsBacklogUntilTheDiskFills() {
+        site.send("orders", 3_000);
+        site.heartbeat("stuck", "CLUSTERING", "orders");
+        site.settle();
+        site.restart();
+        site.set("groupExpirySec=80");
+        site.timer.advance(300_000);
+        site.set("groupExpirySec=0");
+        assertNull(site.view().group("stuck"));
+
+        weekend();
+        assertEquals(3_000, site.pullAll("orders").size());
+
+        site.foreignBytes = 31 * FillingRing.MIB;
+        site.settle();
+        assertEquals(List.of("stuck orders disk-full 3000"), site.losses());
+    }
+
+    @Test
+    void aTransactionThatWasGivenUpStaysAlthoughAGroupBroadcastsItsTopic() {
+        String topic = SystemTopics.TRANSACTION_CHECK_EXCEEDED;
+        site.trySend("orders", 0, 10, "TRAN_MSG\1true\2PGROUP\1pg\2UNIQ_KEY\1" + "A".repeat(32) + "\2")
+                .response(ResponseCode.SUCCESS);
+        site.timer.advance(TimeUnit.MINUTES.toMillis(10));
+        site.churn(2);
+        site.heartbeat("screens", "BROADCASTING", topic);
+        site.settle();
+
+        weekend();
+
+        assertEquals(1, site.pullAll(topic).size());
     }
 
     @Test
