@@ -10,6 +10,7 @@ import io.ringmq.broker.pop.PopCommand.Resolved;
 import io.ringmq.broker.pop.PopCommand.Revive;
 import io.ringmq.broker.pop.PopCommand.Take;
 import io.ringmq.broker.pop.PopCommand.TakeInOrder;
+import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.pop.PopView.PoppedMessages;
 import io.ringmq.broker.state.AppliedRecord;
 import io.ringmq.broker.state.ApplyResult;
@@ -266,13 +267,18 @@ public final class PopState implements StatePart, PopView {
         }
         PopBatch renamed = new PopBatch(change.batch().queue(), change.offset(), change.popTimeMs());
         PopQueue queue = find(change.batch().queue());
-        if (queue == null
-                || queue.find(renamed) != null
-                || resolve(batch, change.batch(), List.of(change.offset())) == 0) {
+        if (queue == null || queue.find(renamed) != null || !isInFlight(change.batch(), false, change.offset())) {
             return change.notInFlight();
         }
+        // In the other order, the committed offset would pass the message and move back, which makes retention start
+        // over.
         add(batch, queue, PopCheckpoint.of(renamed, shared.time(), change.invisibleMs(), List.of(change.offset())));
-        commit(batch, queue);
+        resolve(batch, change.batch(), List.of(change.offset()));
+        if (queue.lowestUnresolved() == change.offset()) {
+            // Replicas of release 0.4.0 store the offset in this case, which ends a pending reset and an idle time.
+            GroupQueue key = queue.key();
+            shared.commitOffset(batch, new OffsetCommit(key.group(), key.topic(), key.queueId(), change.offset()));
+        }
         return new Applied(true);
     }
 

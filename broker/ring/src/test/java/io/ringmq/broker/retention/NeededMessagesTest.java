@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.lite.LiteCommand;
 import io.ringmq.broker.lite.LiteRing;
+import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.ApplyResult;
@@ -17,7 +18,9 @@ import io.ringmq.broker.state.ResultSink;
 import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.header.PopHeaders.ChangeInvisibleTimeHeader;
 import io.ringmq.remoting.message.MessageIds;
+import io.ringmq.remoting.message.ReceiptHandle;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -268,6 +271,23 @@ class NeededMessagesTest {
         weekend();
 
         assertEquals(1, site.pullAll(topic).size());
+    }
+
+    @Test
+    void aChangeOfAnInvisibleTimeDoesNotStopTheDeletionOfFinishedMessages() {
+        site.group("billing").send("orders", 0, "a", "b", "c");
+        List<GroupClient.Received> received = site.group("billing").receive("orders", false);
+        long revision = site.view().retention().revision();
+
+        ReceiptHandle first = received.get(0).handle();
+        site.ring
+                .handle(
+                        RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                        new ChangeInvisibleTimeHeader("billing", "orders", 0, first.encode(), first.offset(), 90_000))
+                .response(ResponseCode.SUCCESS);
+
+        assertEquals(0, site.view().committedOffset("billing", "orders", 0));
+        assertEquals(revision, site.view().retention().revision());
     }
 
     @Test
