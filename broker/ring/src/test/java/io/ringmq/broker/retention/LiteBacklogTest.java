@@ -110,7 +110,7 @@ class LiteBacklogTest {
                 List.of(GROUP),
                 chat.storage().holders().stream().map(Holder::group).toList());
         assertEquals(
-                4 * site.view().readWithKept(PARENT, 0, 0, 1).get(0).sizeBytes(),
+                4L * site.view().readWithKept(PARENT, 0, 0, 1).get(0).sizeBytes(),
                 chat.storage().heldBytes());
         assertEquals("", chat.drain("n"));
         assertEquals("a0 a1 a2", chat.drain("a"));
