@@ -89,9 +89,9 @@ public final class GroupMembers {
         return groups;
     }
 
-    /** Sets the listener that gets a member's subscriptions with each heartbeat. It must not block. */
-    public void onSubscriptions(BiConsumer<String, ConsumerProfile> listener) {
-        subscriptions = listener;
+    /** Adds a listener that gets a member's subscriptions with each heartbeat. It must not block. */
+    public synchronized void onSubscriptions(BiConsumer<String, ConsumerProfile> listener) {
+        subscriptions = subscriptions.andThen(listener);
     }
 
     /** Starts to include the consumers of other replicas. Must be called before any request. */

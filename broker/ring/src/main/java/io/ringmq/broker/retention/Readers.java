@@ -1,6 +1,7 @@
 package io.ringmq.broker.retention;
 
 import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.state.RetentionCommand.NoteReaders;
 import io.ringmq.broker.state.RetentionCommand.Reader;
 import io.ringmq.broker.state.SharedState;
@@ -13,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups that read a topic without having offsets in it: those that broadcast, and those that have finished nothing yet. The ring
- * records them, so that their messages stay when they disconnect or the leader changes.
+ * records them, so that their messages stay when they disconnect or the leader changes. Thread-safe.
  */
 final class Readers {
     /** The most readers in the state. Further ones count only while they are connected. */
@@ -27,26 +29,66 @@ final class Readers {
 
     private static final int MAX_CHANGES = 500;
 
-    private Readers() {}
+    private final SharedState view;
+    private final ConsumerGroups consumers;
+
+    /** What heartbeats have reported since the last call of {@link #arrivals}, up to about {@link #MAX_READERS}. */
+    private final Set<Subscriber> recent = ConcurrentHashMap.newKeySet();
+
+    private record Subscriber(String group, String topic, boolean broadcasts) {
+        static Stream<Subscriber> of(String group, ConsumerProfile profile) {
+            return profile.subscriptions().keySet().stream()
+                    .map(topic -> new Subscriber(group, topic, profile.isBroadcasting()));
+        }
+    }
+
+    Readers(SharedState view, ConsumerGroups consumers) {
+        this.view = view;
+        this.consumers = consumers;
+    }
+
+    /** Notes a heartbeat, without blocking. */
+    void subscribed(String group, ConsumerProfile profile) {
+        Subscriber.of(group, profile)
+                .filter(subscriber -> recent.size() < MAX_READERS && view.find(subscriber.topic) != null)
+                .forEach(recent::add);
+    }
+
+    /** Returns the record that adds the readers of recent heartbeats, which may have left already, or null if there are none. */
+    @Nullable
+    NoteReaders arrivals(long endOfFullSegments) {
+        List<Subscriber> subscribers = List.copyOf(recent);
+        subscribers.forEach(recent::remove);
+        Set<Reader> added = readers(subscribers.stream(), endOfFullSegments);
+        return added.isEmpty() ? null : note(view.retention().readers(), added, List.of());
+    }
 
     /** Returns the record that brings the state up to date, or null if it is. */
-    static @Nullable NoteReaders changes(SharedState view, ConsumerGroups consumers, long endOfFullSegments) {
+    @Nullable
+    NoteReaders changes(long endOfFullSegments) {
         List<Reader> stored = view.retention().readers();
-        Set<Reader> added = connected(view, consumers, endOfFullSegments);
+        Set<Reader> added = readers(
+                consumers.profiles().entrySet().stream()
+                        .flatMap(group -> Subscriber.of(group.getKey(), group.getValue())),
+                endOfFullSegments);
         Map<Integer, String> names = new HashMap<>();
         if (!stored.isEmpty()) {
             view.topics()
                     .forEach(config -> Stream.ofNullable(view.find(config.name()))
                             .forEach(topic -> names.put(topic.id(), config.name())));
         }
+        List<Reader> removed = stored.stream()
+                .filter(reader -> hasEnded(reader, names.get(reader.topicId())))
+                .limit(MAX_CHANGES)
+                .toList();
+        return note(stored, added, removed);
+    }
+
+    private static @Nullable NoteReaders note(List<Reader> stored, Set<Reader> added, List<Reader> removed) {
         stored.forEach(added::remove);
         Set<Map.Entry<Integer, String>> known = stored.stream()
                 .map(reader -> Map.entry(reader.topicId(), reader.group()))
                 .collect(Collectors.toSet());
-        List<Reader> removed = stored.stream()
-                .filter(reader -> hasEnded(view, consumers, reader, names.get(reader.topicId())))
-                .limit(MAX_CHANGES)
-                .toList();
         added.removeIf(
                 reader -> stored.size() >= MAX_READERS && !known.contains(Map.entry(reader.topicId(), reader.group())));
         return added.isEmpty() && removed.isEmpty()
@@ -54,28 +96,25 @@ final class Readers {
                 : new NoteReaders(added.stream().limit(MAX_CHANGES).toList(), removed);
     }
 
-    private static Set<Reader> connected(SharedState view, ConsumerGroups consumers, long position) {
+    private Set<Reader> readers(Stream<Subscriber> subscribers, long position) {
         Set<Reader> readers = new TreeSet<>(Comparator.comparing(Reader::group)
                 .thenComparingInt(Reader::topicId)
                 .thenComparing(Reader::broadcasts)
                 .thenComparingLong(Reader::position));
-        consumers.profiles().forEach((group, profile) -> {
-            for (String name : profile.subscriptions().keySet()) {
-                Topic topic = view.find(name);
-                boolean counts = topic != null
-                        && view.group(group) != null
-                        && !SystemTopics.isSystemGroup(group)
-                        && !TopicNames.isRetry(name);
-                if (topic != null && counts && (profile.isBroadcasting() || view.isNewGroup(group, name))) {
-                    readers.add(new Reader(
-                            topic.id(), group, profile.isBroadcasting(), profile.isBroadcasting() ? position : 0));
-                }
+        subscribers.forEach(each -> {
+            Topic topic = view.find(each.topic);
+            boolean counts = topic != null
+                    && view.group(each.group) != null
+                    && !SystemTopics.isSystemGroup(each.group)
+                    && !TopicNames.isRetry(each.topic);
+            if (topic != null && counts && (each.broadcasts || view.isNewGroup(each.group, each.topic))) {
+                readers.add(new Reader(topic.id(), each.group, each.broadcasts, each.broadcasts ? position : 0));
             }
         });
         return readers;
     }
 
-    private static boolean hasEnded(SharedState view, ConsumerGroups consumers, Reader reader, @Nullable String topic) {
+    private boolean hasEnded(Reader reader, @Nullable String topic) {
         if (topic == null || view.group(reader.group()) == null) {
             return true;
         }

@@ -1,12 +1,12 @@
 package io.ringmq.broker.retention;
 
-import io.ringmq.remoting.body.StorageBody.Forecast;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.Refusal;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.cluster.FanOut;
 import io.ringmq.broker.config.RetentionSettings;
 import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.message.MessageRecords;
 import io.ringmq.broker.proposal.DeadlineScheduler;
@@ -310,6 +310,13 @@ public final class RetentionFeature implements Feature {
         }
         if (sizeLimits.admit(topic, bytes)) {
             sizeChecks.leaderStarted();
+        }
+    }
+
+    /** Notes a consumer's heartbeat, so that its group counts even if it leaves at once. This does not block. */
+    public void subscribed(String consumerGroup, ConsumerProfile profile) {
+        if (group.isLeader()) {
+            trimming.subscribed(consumerGroup, profile);
         }
     }
 

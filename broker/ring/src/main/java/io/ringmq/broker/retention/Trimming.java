@@ -1,5 +1,6 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.lite.KeepWalk;
 import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.proposal.DeadlineScheduler;
@@ -48,6 +49,7 @@ final class Trimming implements DeadlineScheduler.Source {
     private final ReleaseRules rules;
     private final Supplier<RingDisks> disks;
     private final RingClock clock;
+    private final Readers readers;
     private @Nullable Walk walk;
     private long endedMs = Long.MIN_VALUE / 2;
     private long tookMs;
@@ -66,6 +68,14 @@ final class Trimming implements DeadlineScheduler.Source {
         this.rules = rules;
         this.disks = disks;
         this.clock = clock;
+        readers = new Readers(view, needs.consumers);
+    }
+
+    /** See {@link Readers#subscribed}. Any thread may call this. */
+    void subscribed(String group, ConsumerProfile profile) {
+        if (view.retention().isActive()) {
+            readers.subscribed(group, profile);
+        }
     }
 
     Survey survey() {
@@ -95,6 +105,7 @@ final class Trimming implements DeadlineScheduler.Source {
             end(walk, now, records);
             walk = null;
         }
+        Stream.ofNullable(readers.arrivals(goal.fullBefore())).forEach(records::add);
         if (isActive && !next.equals(state)) {
             records.add(next);
         } else if (nowMs - lastEntryMs >= ENTRY_INTERVAL_MS
@@ -126,8 +137,7 @@ final class Trimming implements DeadlineScheduler.Source {
             nextEarlierMs = endedMs + COMPARISON_MS;
         }
         if (view.retention().isActive()) {
-            Stream.ofNullable(Readers.changes(view, needs.consumers, ended.goal.fullBefore()))
-                    .forEach(records::add);
+            Stream.ofNullable(readers.changes(ended.goal.fullBefore())).forEach(records::add);
             if (now.mustGiveUp() && endedMs - gaveUpMs >= GIVE_UP_PAUSE_MS) {
                 giveUp(ended.goal, now.deciding().diskBytes(), records);
             }

@@ -182,6 +182,7 @@ final class RingFeatures {
         backup = new BackupFeature(group, view, proposals, runtime);
         archive = new ArchiveFeature(ring, settings.retention());
         retention = makeRetention();
+        membership.onSubscriptions(retention::subscribed);
         all = new ArrayList<>(List.of(makeClock(), backup, archive, retention));
         all.addAll(List.of(
                 access == null ? AccessFeature.DISABLED : access, timers, transactions, new GrpcForwardingFeature()));

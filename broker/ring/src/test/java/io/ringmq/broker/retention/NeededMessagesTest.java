@@ -18,6 +18,7 @@ import io.ringmq.broker.state.ResultSink;
 import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.remoting.body.LossBody;
+import io.ringmq.remoting.header.GroupHeaders.UnregisterClientHeader;
 import io.ringmq.remoting.header.PopHeaders.ChangeInvisibleTimeHeader;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.ReceiptHandle;
@@ -288,6 +289,26 @@ class NeededMessagesTest {
 
         assertEquals(0, site.view().committedOffset("billing", "orders", 0));
         assertEquals(revision, site.view().retention().revision());
+    }
+
+    @Test
+    void groupsWithoutOffsetsCountEvenIfTheyLeaveAtOnce() {
+        site.ring.createTopic("news", 1);
+        site.send("orders", 5);
+        site.send("news", 5);
+        site.settle();
+        site.heartbeat("crashing", "CLUSTERING", "orders");
+        site.heartbeat("screens", "BROADCASTING", "news");
+        for (String group : List.of("crashing", "screens")) {
+            site.ring
+                    .handle(RequestCode.UNREGISTER_CLIENT, new UnregisterClientHeader("c-" + group, null, group))
+                    .response(ResponseCode.SUCCESS);
+        }
+        site.finish("other", "orders");
+        site.finish("other", "news");
+        site.churn(80);
+        assertEquals(5, site.pullAll("orders").size());
+        assertEquals(5, site.pullAll("news").size());
     }
 
     @Test
