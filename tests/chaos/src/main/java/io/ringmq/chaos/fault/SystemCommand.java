@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs system programs for operations that Java does not offer. */
-final class SystemCommand {
+public final class SystemCommand {
     private SystemCommand() {}
 
     /**
@@ -18,7 +18,7 @@ final class SystemCommand {
      *
      * @throws IllegalStateException with its output, if it fails
      */
-    static void run(String... command) {
+    public static void run(String... command) {
         String problem = problem(command);
         if (!problem.isEmpty()) {
             throw new IllegalStateException(problem);
@@ -37,7 +37,7 @@ final class SystemCommand {
     }
 
     /** Returns whether a program succeeds. */
-    static boolean succeeds(String... command) {
+    public static boolean succeeds(String... command) {
         return problem(command).isEmpty();
     }
 
@@ -57,7 +57,7 @@ final class SystemCommand {
     }
 
     /** Returns why programs that need root cannot be used, or empty if they can. */
-    static Optional<String> reasonUnusable(String... programs) {
+    public static Optional<String> reasonUnusable(String... programs) {
         if (!isRoot()) {
             return Optional.of("needs root");
         }

@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -112,13 +113,28 @@ public final class OperatorCommand implements Callable<Integer> {
                 new Checkout(
                         home == null ? Distribution.fromSystemProperty() : new Distribution(home.toAbsolutePath()),
                         clock),
-                actions.isEmpty() ? EnumSet.allOf(Action.class) : EnumSet.copyOf(actions),
+                availableActions(),
                 nodes == null ? List.of(1, ClusterSpec.NODES) : List.of(nodes),
                 steps,
                 seconds == 0 ? Instant.MAX : clock.instant().plusSeconds(seconds),
                 new Await(clock));
         search(operator);
         return summarize();
+    }
+
+    /** Leaves out the actions that this machine cannot take. Asking for one of them is an error. */
+    private Set<Action> availableActions() {
+        Set<Action> available = EnumSet.noneOf(Action.class);
+        for (Action action : actions.isEmpty() ? List.of(Action.values()) : actions) {
+            action.reasonUnavailable()
+                    .ifPresentOrElse(
+                            reason -> {
+                                require(actions.isEmpty(), action + " " + reason);
+                                System.out.println("skipped: " + action + " " + reason);
+                            },
+                            () -> available.add(action));
+        }
+        return available;
     }
 
     private static void require(boolean isValid, String rule) {

@@ -3,18 +3,24 @@ package io.ringmq.chaos.operator;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** What can happen in a step of a run. */
 public enum Action {
     CONSUME(2),
-    FILL_LOGS(3),
+    FILL_LOGS(4),
     ADD_GROUP(1),
     DELETE_GROUP(1),
     RECREATE_TOPIC(1),
     CHANGE_RETENTION(2),
     CHANGE_LOG_LIMIT(3),
+    LIMIT_TOPIC(3),
+    PURGE(2),
+    DISMISS_LOSSES(2),
+    FILL_DISK(5),
+    SET_CLOCK(4),
     ADD_RING(2),
     SPREAD(2),
     RETIRE_RING(3),
@@ -54,6 +60,15 @@ public enum Action {
                 .filter(action -> action.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the actions are " + List.of(values())));
+    }
+
+    /** Returns why this machine cannot take the action, or empty if it can. */
+    public Optional<String> reasonUnavailable() {
+        return switch (this) {
+            case FILL_DISK -> Disks.reasonUnavailable();
+            case SET_CLOCK -> Clocks.reasonUnavailable();
+            default -> Optional.empty();
+        };
     }
 
     @Override

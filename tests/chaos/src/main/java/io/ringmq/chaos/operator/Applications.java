@@ -5,10 +5,12 @@ import io.ringmq.client.simple.Delivery;
 import io.ringmq.client.simple.SimpleConsumer;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ final class Applications {
     static final Duration CONSUMER_RUN = Duration.ofSeconds(20);
 
     private static final int FILLER_BYTES = 1 << 20;
+    private static final int PADDING_BYTES = 30_000;
     private static final int CONSUMER_STARTS = 3;
 
     private static final Duration INVISIBLE = Duration.ofSeconds(5);
@@ -55,7 +58,7 @@ final class Applications {
         int acknowledged = 0;
         for (String topic : backlogs.topics()) {
             for (MessageQueue queue : queues.writable(topic)) {
-                for (int left = context.dice().between(1, 3); left > 0 && send(queue); left--) {
+                for (int left = context.dice().between(1, 3); left > 0 && send(queue, ""); left--) {
                     acknowledged++;
                 }
             }
@@ -64,19 +67,35 @@ final class Applications {
                 .note(site.name() + ": send " + first + " to " + (sends - 1) + ", " + acknowledged + " acknowledged");
     }
 
-    private boolean send(MessageQueue queue) {
+    /** Sends large messages to one queue of a topic, until one is refused. Their size is in a property, so the body is the id. */
+    void sendLarge(String topic, int mebibytes) {
+        List<MessageQueue> writable = queues.writable(topic);
+        if (!writable.isEmpty()) {
+            MessageQueue queue = context.dice().oneOf(writable);
+            String padding = MessageProperties.encode(Map.of("padding", "x".repeat(PADDING_BYTES)));
+            int count = (mebibytes << 20) / PADDING_BYTES;
+            long sent = IntStream.range(0, count)
+                    .takeWhile(any -> send(queue, padding))
+                    .count();
+            context.transcript()
+                    .note(site.name() + ": send " + count + " large messages to " + topic + ", " + sent
+                            + " acknowledged");
+        }
+    }
+
+    private boolean send(MessageQueue queue, String properties) {
         String id = site.name() + "-" + sends++;
-        Optional<Long> offset = queues.send(queue, StandardCharsets.UTF_8.encode(id));
+        Optional<Long> offset = queues.send(queue, properties, StandardCharsets.UTF_8.encode(id));
         offset.ifPresent(stored -> backlogs.acknowledged(new Message(id, queue, stored)));
         return offset.isPresent();
     }
 
-    /** Fills some segments, which makes the rings take snapshots, archive and delete. */
+    /** Fills some segments, which makes the rings take snapshots, archive, move backlogs into packs and delete. */
     void fillLogs() {
         int mebibytes = context.dice().between(10, 36);
         for (MessageQueue queue : queues.writable(FILLER)) {
             long sent = IntStream.range(0, mebibytes)
-                    .takeWhile(any -> queues.send(queue, ByteBuffer.allocate(FILLER_BYTES))
+                    .takeWhile(any -> queues.send(queue, "", ByteBuffer.allocate(FILLER_BYTES))
                             .isPresent())
                     .count();
             context.transcript().note(site.name() + ": send " + sent + " MiB to " + queue.brokerName());
@@ -105,7 +124,7 @@ final class Applications {
     /** Lets a group begin with its backlog. A popping group leaves the messages unacknowledged. */
     void consumeSome(Group group) {
         int count = Math.min(backlogs.of(group).size(), context.dice().between(1, 5));
-        if (count > 0 && group.kind() == Group.Kind.POP && !backlogs.isLogLimited()) {
+        if (count > 0 && group.kind() == Group.Kind.POP) {
             try (SimpleConsumer consumer = popper(group)) {
                 List<String> ids = consumer.receive(count, INVISIBLE, Duration.ofSeconds(1)).stream()
                         .map(delivery -> delivery.message().text())

@@ -4,14 +4,19 @@ import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.message.TopicNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks that each group can get its backlog from every voter, because any voter may serve it or become the leader.
@@ -42,9 +47,42 @@ final class BacklogCheck {
 
     /** Checks that the groups of a topic find their backlogs in a copy of it. */
     void runOnCopy(Backlogs backlogs, String topic, String copy) {
+        Backlogs inTopic = backlogs.copy();
+        inTopic.giveUp(backlogs::isRetried);
         confirm(context.await(), BETWEEN_READINGS, () -> {
             awaitReplication();
-            compare(backlogs, List.of(topic), any -> copy);
+            compare(inTopic, List.of(topic), any -> copy);
+        });
+    }
+
+    /**
+     * Takes the missing messages out of the backlogs, provided that the rings have recorded at least as many for each group.
+     *
+     * @param before the records from before the deletion, which excuse nothing
+     * @param mayLose the groups for which the reason is valid
+     */
+    void acceptRecorded(Backlogs backlogs, RecordedLosses before, String reason, Predicate<Group> mayLose) {
+        Map<Group, List<Message>> lost = new LinkedHashMap<>();
+        confirm(context.await(), BETWEEN_READINGS, () -> {
+            awaitReplication();
+            int node = site.running().get(0);
+            for (Group group : backlogs.groups().stream().filter(mayLose).toList()) {
+                List<Message> stored = messages(read(backlogs, node, queues.readable(group.topic())));
+                lost.put(group, backlogs.missing(group, withRetries(backlogs, group, node, stored), queue -> 0));
+            }
+            RecordedLosses after = RecordedLosses.read(new Terminal(site, context));
+            lost.forEach((group, messages) -> {
+                long recorded = after.since(before, group, reason);
+                if (messages.size() > recorded) {
+                    throw Finding.lost(group, messages, "while the rings have recorded " + recorded + " as " + reason);
+                }
+            });
+        });
+        lost.values().removeIf(List::isEmpty);
+        lost.forEach((group, messages) -> {
+            context.transcript().note(group.name() + " has lost " + messages.size() + " messages, as recorded");
+            Set<Message> gone = Set.copyOf(messages);
+            backlogs.giveUp((other, message) -> other.equals(group) && gone.contains(message));
         });
     }
 
@@ -96,8 +134,10 @@ final class BacklogCheck {
             List<MessageQueue> route = queues.readable(storedAs.apply(topic));
             nodes.forEach(node -> stored.put(topic, requireStored(backlogs, topic, node, route)));
         }
-        stored.forEach((topic, messages) ->
-                backlogs.groupsOf(topic).forEach(group -> requireAhead(backlogs, group, messages)));
+        // A query would keep the other kinds of groups from expiring. Their positions are tested when they consume.
+        stored.forEach((topic, messages) -> backlogs.groupsOf(topic).stream()
+                .filter(group -> group.kind() == Group.Kind.CREATED)
+                .forEach(group -> requireAhead(backlogs, group, messages)));
     }
 
     /** Returns where to read from, so that damage to messages that no group needs does not count. */
@@ -112,12 +152,8 @@ final class BacklogCheck {
 
     /** Requires that a node has the backlogs of a topic, and returns what it has read there. */
     private List<Message> requireStored(Backlogs backlogs, String topic, int node, List<MessageQueue> route) {
-        List<Queues.Content> contents = route.stream()
-                .map(queue -> queues.read(node, queue, firstNeeded(backlogs, queue)))
-                .toList();
-        List<Message> stored = contents.stream()
-                .flatMap(content -> content.messages().stream())
-                .toList();
+        List<Queues.Content> contents = read(backlogs, node, route);
+        List<Message> stored = messages(contents);
         String where = "on " + site.spec().nodeName(node) + " of " + site.name()
                 + contents.stream()
                         .map(Queues.Content::refusal)
@@ -131,8 +167,30 @@ final class BacklogCheck {
             }
         }
         backlogs.groupsOf(topic)
-                .forEach(group -> requireNone(group, backlogs.missing(group, stored, queue -> 0), where));
+                .forEach(group -> requireNone(
+                        group, backlogs.missing(group, withRetries(backlogs, group, node, stored), queue -> 0), where));
         return stored;
+    }
+
+    private List<Queues.Content> read(Backlogs backlogs, int node, List<MessageQueue> route) {
+        return route.stream()
+                .map(queue -> queues.read(node, queue, firstNeeded(backlogs, queue)))
+                .toList();
+    }
+
+    private static List<Message> messages(List<Queues.Content> contents) {
+        return contents.stream().flatMap(content -> content.messages().stream()).toList();
+    }
+
+    /** Adds a group's retries, whose originals it no longer needs. Call this after reading those, because messages move meanwhile. */
+    private List<Message> withRetries(Backlogs backlogs, Group group, int node, List<Message> stored) {
+        List<MessageQueue> retries = backlogs.of(group).stream()
+                .filter(message -> backlogs.isRetried(group, message))
+                .map(message -> new MessageQueue(TopicNames.popRetry(group.name(), group.topic()), message.ring(), 0))
+                .distinct()
+                .toList();
+        return Stream.concat(stored.stream(), messages(read(backlogs, node, retries)).stream())
+                .toList();
     }
 
     private void requireAhead(Backlogs backlogs, Group group, List<Message> stored) {
@@ -148,13 +206,10 @@ final class BacklogCheck {
         }
     }
 
-    /** A query would keep the other kinds of groups from expiring. Their positions are tested when they consume. */
     private long position(Group group, MessageQueue queue) {
-        return group.kind() != Group.Kind.CREATED
-                ? 0
-                : site.view()
-                        .committedOffset(queue.brokerName(), group.name(), queue.topic(), queue.queueId())
-                        .orElseThrow(() -> new AwaitException(
-                                queue.brokerName() + " does not tell the offset of " + group.name()));
+        return site.view()
+                .committedOffset(queue.brokerName(), group.name(), queue.topic(), queue.queueId())
+                .orElseThrow(
+                        () -> new AwaitException(queue.brokerName() + " does not tell the offset of " + group.name()));
     }
 }

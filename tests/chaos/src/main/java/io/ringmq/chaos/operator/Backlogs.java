@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The model: for each group, the acknowledged messages that it has not consumed and whose loss no command has named.
- * A restore goes back to a {@link #copy}.
+ * The model: for each group, the acknowledged messages that it has not consumed and whose loss no command has named
+ * and no ring has recorded. A restore goes back to a {@link #copy}.
  */
 final class Backlogs {
     private final Map<Group, List<Message>> backlogs = new LinkedHashMap<>();
     private final Map<String, Retention> retentions = new TreeMap<>();
-    /** The messages that a popping group has left for a retry. Retries are never archived. */
+    /** The messages that a popping group has left for a retry, which may be only in its retry topic. */
     private final Set<String> retried = new HashSet<>();
 
     private boolean isLogLimited;
@@ -48,6 +48,12 @@ final class Backlogs {
         return List.copyOf(retentions.keySet());
     }
 
+    List<String> unarchivedTopics() {
+        return topics().stream()
+                .filter(topic -> retention(topic) != Retention.ARCHIVED)
+                .toList();
+    }
+
     List<Message> of(Group group) {
         return List.copyOf(backlog(group));
     }
@@ -66,9 +72,9 @@ final class Backlogs {
     }
 
     void acknowledged(Message message) {
-        if (keepsMessages(message.topic())) {
-            groupsOf(message.topic()).forEach(group -> backlog(group).add(message));
-        }
+        groupsOf(message.topic()).stream()
+                .filter(this::keepsMessages)
+                .forEach(group -> backlog(group).add(message));
     }
 
     void consumed(Group group, Collection<String> ids) {
@@ -79,25 +85,41 @@ final class Backlogs {
         retried.add(id);
     }
 
-    /** Takes out the messages whose loss a command has named. */
+    boolean isRetried(Group group, Message message) {
+        return group.kind() == Group.Kind.POP && retried.contains(message.id());
+    }
+
+    /** Takes out the messages whose loss a command has named, or a ring has recorded. */
     void giveUp(BiPredicate<Group, Message> isNamed) {
         backlogs.forEach((group, backlog) -> backlog.removeIf(message -> isNamed.test(group, message)));
     }
 
-    /** Returns whether the retentions in force keep a new message for longer than a run lasts. */
-    boolean keepsMessages(String topic) {
-        return retention(topic) == Retention.ARCHIVED || (retention(topic) == Retention.OF_THE_RING && !isLogLimited);
+    /**
+     * Returns whether a new message stays for a group for longer than a run lasts. A broadcasting group does not need its
+     * messages, and has them only while they count as young.
+     */
+    private boolean keepsMessages(Group group) {
+        return switch (retention(group.topic())) {
+            case TOO_SHORT -> false;
+            case OF_THE_RING -> !isLogLimited || group.kind() != Group.Kind.BROADCAST;
+            case ARCHIVED -> true;
+        };
     }
 
     Retention retention(String topic) {
         return Objects.requireNonNull(retentions.get(topic));
     }
 
-    /** Sets a topic's retention. A shorter one takes their backlogs from the groups that the command has named. */
+    /**
+     * Sets a topic's retention. A shorter one takes their backlogs from the groups that the command has named, but the
+     * ring's own does that only to broadcasting groups.
+     */
     void setRetention(String topic, Retention retention, Predicate<Group> isNamed) {
         Retention before = retentions.put(topic, retention);
         if (before != null && retention.compareTo(before) < 0) {
-            giveUp((group, message) -> group.topic().equals(topic) && isNamed.test(group));
+            giveUp((group, message) -> group.topic().equals(topic)
+                    && isNamed.test(group)
+                    && (retention == Retention.TOO_SHORT || group.kind() == Group.Kind.BROADCAST));
         }
     }
 
@@ -105,11 +127,10 @@ final class Backlogs {
         return isLogLimited;
     }
 
-    /** Limits the size of the logs, which takes from the named groups all that is not archived. */
+    /** Limits the size of the logs, which takes from the named broadcasting groups what is not archived. */
     void limitLog(Predicate<Group> isNamed) {
         isLogLimited = true;
-        giveUp((group, message) -> (!keepsMessages(group.topic()) && isNamed.test(group))
-                || (group.kind() == Group.Kind.POP && retried.contains(message.id())));
+        giveUp((group, message) -> !keepsMessages(group) && isNamed.test(group));
     }
 
     void unlimitLog() {

@@ -88,7 +88,12 @@ final class BackupActions {
     }
 
     private String source(Moment moment) {
-        return from() + (isUpToDate && moment.equals(last()) ? "" : " --at " + moment.time());
+        return from() + (isUpToDate && moment.equals(last()) ? "" : at(moment));
+    }
+
+    /** Restore points have the times of their leaders, which the operator distrusts once a clock has been wrong. */
+    private String at(Moment moment) {
+        return " --at " + moment.time() + (context.clocks().hasBeenWrong() ? " --clock store" : "");
     }
 
     void restoreInPlace() {
@@ -103,9 +108,12 @@ final class BackupActions {
         Moment moment = chooseMoment();
         String topic = dice.oneOf(moment.backlogs().topics());
         String copy = "copy" + copies++;
-        String line = "backup restore" + from() + " --at " + moment.time() + " --topic " + topic + " --as " + copy;
-        if (terminal.runWithSlips(line, applications::produce).isSuccess()
-                && !applications.backlogs().isLogLimited()) {
+        String line = "backup restore" + from() + at(moment) + " --topic " + topic + " --as " + copy;
+        if (applications.backlogs().isLogLimited()) {
+            // No group needs the copy, so the limit would apply to it.
+            new TopicActions(site, applications, context).changeLogLimit();
+        }
+        if (terminal.runWithSlips(line, applications::produce).isSuccess()) {
             new BacklogCheck(site, context).runOnCopy(moment.backlogs(), topic, copy);
         }
         terminal.require("topic delete " + copy + " --if-exists --yes");
@@ -114,7 +122,7 @@ final class BackupActions {
     /** Restores into a second cluster and uses it, of which production must notice nothing. */
     void rehearse() {
         Moment moment = chooseMoment();
-        try (Site test = new Site("test" + copies++, dice.oneOf(List.of(1, 2, 2, 3)), context)) {
+        try (Site test = new Site("test" + copies++, dice.oneOf(List.of(1, 2, 2, 3)), spec -> spec, context)) {
             configureRehearsal(test);
             Applications users = new Applications(test, context);
             Restore restore = new Restore(test, users, moment, source(moment), context);

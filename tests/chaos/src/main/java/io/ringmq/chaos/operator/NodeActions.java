@@ -91,7 +91,7 @@ final class NodeActions {
         restart(site.members);
     }
 
-    private void restart(Collection<Integer> nodes) {
+    void restart(Collection<Integer> nodes) {
         nodes.forEach(site::stop);
         site.start(nodes);
         site.awaitVoters(site.running());

@@ -12,6 +12,7 @@ final class OperatorRun {
     private final RingActions rings;
     private final TopicActions topics;
     private final BackupActions backups;
+    private final MachineActions machines;
 
     OperatorRun(Site site, RunContext context) {
         this.site = site;
@@ -21,6 +22,7 @@ final class OperatorRun {
         rings = new RingActions(site, applications, nodes, context);
         topics = new TopicActions(site, applications, context);
         backups = new BackupActions(site, applications, context);
+        machines = new MachineActions(site, applications, nodes, context);
     }
 
     void start() {
@@ -73,9 +75,11 @@ final class OperatorRun {
         boolean isMounted = site.unmounted.isEmpty();
         int groups = applications.backlogs().groups().size();
         return switch (action) {
-            case FILL_LOGS, CHANGE_RETENTION, CHANGE_LOG_LIMIT, ELECT, RECONFIGURE -> true;
+            case FILL_LOGS, CHANGE_RETENTION, CHANGE_LOG_LIMIT, DISMISS_LOSSES, ELECT, RECONFIGURE -> true;
             case CONSUME -> isMounted && groups > 0;
-            case ADD_GROUP, RECREATE_TOPIC -> isMounted;
+            case ADD_GROUP, RECREATE_TOPIC, PURGE, FILL_DISK, SET_CLOCK -> isMounted;
+            case LIMIT_TOPIC ->
+                isMounted && !applications.backlogs().unarchivedTopics().isEmpty();
             case DELETE_GROUP -> groups > 3;
             case ADD_RING -> rings.canAddRing();
             case SPREAD, RETIRE_RING -> site.rings.size() > 1;
@@ -98,6 +102,11 @@ final class OperatorRun {
             case RECREATE_TOPIC -> backups.mayRegret(topics::recreateTopic);
             case CHANGE_RETENTION -> backups.mayRegret(topics::changeRetention);
             case CHANGE_LOG_LIMIT -> backups.mayRegret(topics::changeLogLimit);
+            case LIMIT_TOPIC -> backups.mayRegret(topics::limitTopic);
+            case PURGE -> backups.mayRegret(topics::purge);
+            case DISMISS_LOSSES -> topics.dismissLosses();
+            case FILL_DISK -> machines.fillDisk();
+            case SET_CLOCK -> machines.setClock();
             case ADD_RING -> rings.addRing();
             case SPREAD -> rings.spread();
             case RETIRE_RING -> backups.mayRegret(rings::retire);

@@ -68,7 +68,7 @@ final class Queues {
     }
 
     /** Sends once, and returns the message's offset if it was acknowledged. */
-    Optional<Long> send(MessageQueue queue, ByteBuffer body) {
+    Optional<Long> send(MessageQueue queue, String properties, ByteBuffer body) {
         SendMessageHeader header = new SendMessageHeader(
                 PRODUCER_GROUP,
                 queue.topic(),
@@ -78,7 +78,7 @@ final class Queues {
                 0,
                 clock.millis(),
                 0,
-                "",
+                properties,
                 0,
                 false,
                 null,

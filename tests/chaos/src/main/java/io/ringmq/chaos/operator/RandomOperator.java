@@ -3,6 +3,7 @@ package io.ringmq.chaos.operator;
 import io.ringmq.admin.cluster.ClusterAdminException;
 import io.ringmq.chaos.operator.RunResult.Verdict;
 import io.ringmq.client.route.ClientException;
+import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.AwaitException;
 import java.io.PrintWriter;
@@ -28,10 +29,14 @@ public record RandomOperator(
     /** Runs a seed in an empty directory, and leaves no process behind. */
     public RunResult run(long seed, Path dir) {
         Transcript transcript = new Transcript(dir.resolve(TRANSCRIPT), await.clock());
-        RunContext context = new RunContext(dir, checkout, new Dice(seed), transcript, await);
         List<Action> taken = new ArrayList<>();
-        try (Site site = new Site(Site.PRODUCTION, context.dice().oneOf(nodes), context)) {
-            operate(site, context, taken);
+        try (Disks disks = new Disks(dir.resolve("disks"));
+                Clocks clocks = new Clocks(dir.resolve("clocks"))) {
+            RunContext context = new RunContext(dir, checkout, new Dice(seed), transcript, await, disks, clocks);
+            try (Site site =
+                    new Site(Site.PRODUCTION, context.dice().oneOf(nodes), spec -> equip(spec, context), context)) {
+                operate(site, context, taken);
+            }
             return new RunResult(seed, Verdict.PASSED, "", taken, transcript.commands());
         } catch (RuntimeException e) {
             Verdict verdict = verdictOf(e);
@@ -40,6 +45,13 @@ public record RandomOperator(
             transcript.note(verdict + ": " + (verdict == Verdict.BROKEN ? trace : e.getMessage()));
             return new RunResult(seed, verdict, String.valueOf(e.getMessage()), taken, transcript.commands());
         }
+    }
+
+    /** Gives the nodes their own disks and clocks, if an action needs them. */
+    private ClusterSpec equip(ClusterSpec spec, RunContext context) {
+        ClusterSpec mounted =
+                actions.contains(Action.FILL_DISK) ? context.disks().mountFor(spec) : spec;
+        return actions.contains(Action.SET_CLOCK) ? context.clocks().installIn(mounted) : mounted;
     }
 
     private void operate(Site site, RunContext context, List<Action> taken) {

@@ -9,7 +9,8 @@ import java.time.Duration;
  *
  * @param dir holds the clusters, their shared directory and the transcript
  */
-record RunContext(Path dir, Checkout checkout, Dice dice, Transcript transcript, Await await) {
+record RunContext(
+        Path dir, Checkout checkout, Dice dice, Transcript transcript, Await await, Disks disks, Clocks clocks) {
     /** How long the operator waits for anything before the run counts as stuck. It allows for a busy machine. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,8 +57,7 @@ final class Site implements AutoCloseable {
             "ioThreads", "1",
             "workerThreads", "2",
             "autoCreateTopicEnable", "false",
-            // Forced cleaning on a nearly full test machine would look like a loss.
-            "diskSpaceCleanForciblyRatio", "100"));
+            "deleteWhen", IntStream.range(0, 24).mapToObj(Integer::toString).collect(Collectors.joining(";"))));
 
     private final String name;
     private final RunContext context;
@@ -65,20 +65,24 @@ final class Site implements AutoCloseable {
     private final AdminClient admin;
     private final Set<Integer> started = new TreeSet<>();
 
-    Site(String name, int nodes, RunContext context) {
+    /** @param machines changes where and how the nodes run */
+    Site(String name, int nodes, UnaryOperator<ClusterSpec> machines, RunContext context) {
         this.name = name;
         this.context = context;
         Path dir = context.dir().resolve(name);
-        ClusterSpec spec = ClusterSpec.defaults(dir).withHeap("256m");
+        ClusterSpec spec = machines.apply(ClusterSpec.defaults(dir).withHeap("256m"));
         try {
-            Files.createDirectories(spec.dataDir(0).getParent());
+            Files.createDirectories(dir);
+            Path volume = mountPoint(
+                    Files.createDirectories(spec.dataDir(0).getParent()).toRealPath());
             if (!name.equals(PRODUCTION)) {
                 Files.copy(
                         dir.resolveSibling(PRODUCTION).resolve(dir.relativize(spec.adminKeyFile())),
                         spec.adminKeyFile());
             }
             if (context.dice().oneIn(2)) {
-                settings.put("rejoinVolume", mountPoint(dir.toRealPath()).toString());
+                boolean isShared = !volume.endsWith(spec.nodeName(0));
+                settings.put("rejoinVolume", (isShared ? volume : volume.resolveSibling("{node}")).toString());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -204,6 +208,7 @@ final class Site implements AutoCloseable {
             cluster.launchNode(node);
             started.add(node);
         }
+        context.clocks().track(cluster.processIds());
         if (!holds(
                 RunContext.PATIENCE,
                 () -> nodes.stream().allMatch(node -> cluster.hasBecomeReady(node) || hasExited(node)))) {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/** Creates and deletes topics and groups, and changes retentions. */
+/** Creates, limits, purges and deletes topics and groups, and dismisses their losses. */
 final class TopicActions {
     /** Longer than the interval at which a node deletes segments. */
-    private static final Duration DELETION = Duration.ofSeconds(12);
+    static final Duration DELETION = Duration.ofSeconds(12);
 
     private static final Duration EXPIRY = Duration.ofSeconds(3);
 
@@ -33,7 +33,9 @@ final class TopicActions {
     }
 
     void createAll() {
-        terminal.require("topic create " + Applications.FILLER + " --queues 1");
+        // If the filler expires, little is left of each segment, so the backlogs move into packs at once.
+        terminal.require("topic create " + Applications.FILLER + " --queues 1"
+                + (dice.oneIn(3) ? "" : " --retention " + Retention.TOO_SHORT.period()));
         create("orders", Retention.OF_THE_RING);
         create("events", Retention.ARCHIVED);
         List<Group.Kind> kinds = List.of(Group.Kind.values());
@@ -63,7 +65,9 @@ final class TopicActions {
             backlogs().remove(group);
             return;
         }
-        if (kind == Group.Kind.CREATED) {
+        // A ring keeps nothing for a broadcasting group that has expired.
+        if (kind == Group.Kind.CREATED
+                || (kind == Group.Kind.BROADCAST && site.settings.containsKey("groupExpirySec"))) {
             terminal.require("group create " + group.name());
         }
         applications.drain(group);
@@ -131,6 +135,51 @@ final class TopicActions {
                     () -> site.everyRing(ring -> ring.statuses()
                             .allMatch(replica ->
                                     replica.log().endOffset() - replica.log().startOffset() <= 16 << 20)));
+        }
+    }
+
+    /** Sends a topic more than its size limit, and removes the limit again. One that refuses sends excuses no loss. */
+    void limitTopic() {
+        String topic = dice.oneOf(backlogs().unarchivedTopics());
+        boolean drops = dice.oneIn(2);
+        RecordedLosses before = RecordedLosses.read(terminal);
+        terminal.require("topic change " + topic + " --size-limit 1MiB --when-full "
+                + (drops ? "drop-oldest" : "refuse") + " --yes");
+        applications.sendLarge(topic, dice.between(2, 3));
+        applications.produce();
+        context.await().pause(EXPIRY);
+        terminal.require("topic change " + topic + " --size-limit none --yes");
+        if (drops) {
+            acceptRecorded(topic, before, "size-limit", group -> true);
+        }
+    }
+
+    void purge() {
+        String topic = dice.oneOf(backlogs().topics());
+        RecordedLosses before = RecordedLosses.read(terminal);
+        acceptRecorded(topic, before, "purge", destroy("topic purge " + topic + " --yes"));
+    }
+
+    /** No ring records what a broadcasting group loses, because none knows its position. */
+    private void acceptRecorded(String topic, RecordedLosses before, String reason, Predicate<Group> isNamed) {
+        Predicate<Group> mayLose = group -> group.topic().equals(topic) && isNamed.test(group);
+        backlogs().giveUp((group, message) -> group.kind() == Group.Kind.BROADCAST && mayLose.test(group));
+        new BacklogCheck(site, context).acceptRecorded(backlogs(), before, reason, mayLose);
+    }
+
+    /** Dismisses the losses of one group or of all, which must leave exactly the others. */
+    void dismissLosses() {
+        List<RecordedLosses.Row> before = RecordedLosses.read(terminal).rows();
+        List<Group> losers = backlogs().groups().stream()
+                .filter(group -> before.stream().anyMatch(row -> row.isOf(group)))
+                .toList();
+        Group group = losers.isEmpty() || dice.oneIn(3) ? null : dice.oneOf(losers);
+        terminal.require("loss dismiss" + (group == null ? "" : " " + group.name()));
+        List<RecordedLosses.Row> others =
+                before.stream().filter(row -> group != null && !row.isOf(group)).toList();
+        List<RecordedLosses.Row> after = RecordedLosses.read(terminal).rows();
+        if (!after.equals(others)) {
+            throw new Finding("the dismissal has left the losses " + after + " instead of " + others);
         }
     }
 

@@ -12,6 +12,8 @@ class BacklogsTest {
     private static final Group DAILY = new Group("daily", Group.Kind.CREATED, "orders");
     private static final Group MONTHLY = new Group("monthly", Group.Kind.READER, "orders");
     private static final Group WORKERS = new Group("workers", Group.Kind.POP, "events");
+    private static final Group CACHES = new Group("caches", Group.Kind.BROADCAST, "orders");
+    private static final Group SCREENS = new Group("screens", Group.Kind.BROADCAST, "events");
 
     private final Backlogs backlogs = new Backlogs();
     private int sends;
@@ -20,7 +22,7 @@ class BacklogsTest {
     void addTopicsAndGroups() {
         backlogs.setRetention("orders", Retention.OF_THE_RING, group -> true);
         backlogs.setRetention("events", Retention.ARCHIVED, group -> true);
-        List.of(DAILY, MONTHLY, WORKERS).forEach(backlogs::add);
+        List.of(DAILY, MONTHLY, WORKERS, CACHES, SCREENS).forEach(backlogs::add);
     }
 
     private Message send(String topic) {
@@ -73,18 +75,28 @@ class BacklogsTest {
     }
 
     @Test
-    void aLimitOfTheLogExcusesRetriesButNoArchivedMessage() {
-        send("orders");
-        backlogs.leftForRetry(send("events").id());
-        Message before = send("events");
+    void aLimitOfTheLogExcusesOnlyBroadcastMessagesThatAreNotArchived() {
+        Message before = send("orders");
+        Message retried = send("events");
+        backlogs.leftForRetry(retried.id());
         backlogs.limitLog(group -> true);
-        send("orders");
-        Message during = send("events");
+        Message during = send("orders");
         backlogs.unlimitLog();
         Message after = send("orders");
 
-        assertEquals(List.of(after), missing(DAILY));
-        assertEquals(List.of(before, during), missing(WORKERS));
+        assertEquals(List.of(before, during, after), missing(DAILY));
+        assertEquals(List.of(retried), missing(WORKERS));
+        assertEquals(List.of(retried), missing(SCREENS));
+        assertEquals(List.of(after), missing(CACHES));
+    }
+
+    @Test
+    void theEndOfAnArchiveExcusesOnlyBroadcastMessages() {
+        Message archived = send("events");
+        backlogs.setRetention("events", Retention.OF_THE_RING, group -> true);
+
+        assertEquals(List.of(archived), missing(WORKERS));
+        assertEquals(List.of(), missing(SCREENS));
     }
 
     @Test
@@ -93,7 +105,7 @@ class BacklogsTest {
         Backlogs copy = backlogs.copy();
         send("orders");
         backlogs.consumed(DAILY, Set.of(early.id()));
-        backlogs.limitLog(group -> true);
+        backlogs.giveUp((group, message) -> true);
 
         assertEquals(List.of(early), copy.of(DAILY));
         assertEquals(List.of(early), copy.of(MONTHLY));
