@@ -105,7 +105,7 @@ final class LogUploader {
             repeatsHistory = true;
         }
         if (term != listedTerm
-                || (term == 0 && sinceMs(listedAtMs) >= destination.options().pollIntervalMs())) {
+                || (term == 0 && (sinceMs(listedAtMs) >= destination.options().pollIntervalMs() || awaitsSegment()))) {
             list(term);
         }
         replacement.compareAndSet(complete, null);
@@ -122,6 +122,15 @@ final class LogUploader {
                     + TimeUnit.MILLISECONDS.toMinutes(sinceMs(lastObjectAtMs))
                     + " minutes; see its status, and check that backupUrl names the same store on all nodes");
         }
+    }
+
+    /** Returns whether a full segment is being uploaded. A follower cannot free it before a listing has shown it. */
+    private boolean awaitsSegment() {
+        CommitLog log = destination.source().log();
+        Range range = listing.lastRange();
+        return range != null
+                && range.end().endOffset() / log.segmentBytes() < log.endOffset() / log.segmentBytes()
+                && sinceMs(lastObjectAtMs) < 2 * destination.options().pollIntervalMs();
     }
 
     private long sinceMs(long earlierMs) {

@@ -128,6 +128,7 @@ public final class RingBackup implements AutoCloseable {
         private volatile long sampledTerm;
         private volatile long sampledAtMs;
         private volatile long sampledIndex;
+        private volatile long sampledSegment;
 
         /** The time at which the replica was first seen not to lead any more, or 0. */
         private volatile long deposedMs;
@@ -150,7 +151,13 @@ public final class RingBackup implements AutoCloseable {
             if (term != 0 || deposedMs == 0) {
                 deposedMs = term == 0 ? clock.millis() : 0;
             }
-            if (term != 0 && (term != sampledTerm || nowMs - sampledAtMs >= options.intervalMs())) {
+            // A full segment does not wait for the interval, because no replica can free it before its upload.
+            long segment = source.log().endOffset() / source.log().segmentBytes();
+            if (term != 0
+                    && (term != sampledTerm
+                            || segment != sampledSegment
+                            || nowMs - sampledAtMs >= options.intervalMs())) {
+                sampledSegment = segment;
                 sampledTerm = term;
                 sampledAtMs = nowMs;
                 // After this barrier, the index covers the entry that began the incarnation.

@@ -64,6 +64,19 @@ class RingBackupTest {
     }
 
     @Test
+    void allReplicasMayFreeAFullSegmentWithinThreeSeconds() {
+        ring.run(40, 100);
+        for (int round = 0; round < 10; round++) {
+            ring.write(60_000);
+            ring.write(60_000);
+            ring.run(3, 0);
+            for (Member member : ring.members) {
+                assertEquals(member.log.endOffset() >> 16, member.backup.pendingOffset() >> 16);
+            }
+        }
+    }
+
+    @Test
     void aLongLogIsSplitAndOnlyItsEndIsAPoint() throws IOException {
         for (int i = 0; i < FrameRange.MAX_BYTES / 60_000 + 10; i++) {
             ring.write(60_000);
