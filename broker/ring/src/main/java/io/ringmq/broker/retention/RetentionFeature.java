@@ -249,16 +249,16 @@ public final class RetentionFeature implements Feature {
         Map<String, String> texts = new TreeMap<>();
         for (TopicStorage topic :
                 deciding.watermark() == Watermark.FULL ? trimming.survey().topics() : List.<TopicStorage>of()) {
-            // A consumer must be able to store its retries.
-            if (topic.heldBytes() > deciding.roomBytes()
-                    && !topic.holders().isEmpty()
-                    && !TopicNames.isRetry(topic.topic())) {
+            if (topic.heldBytes() > deciding.roomBytes() && !topic.holders().isEmpty()) {
                 Holder holder = topic.holders().get(0);
-                texts.put(
-                        topic.topic(),
+                String text =
                         "the disks of ring " + ring.identity().ringName() + " are full, and topic " + topic.topic()
                                 + " keeps " + Math.max(1, topic.heldBytes() >> 20) + " MiB for " + holder.describe()
-                                + "; " + holder.cure(topic.topic()));
+                                + "; " + holder.cure(topic.topic());
+                // A consumer must be able to store its retries.
+                sourcesOf(topic.topic())
+                        .filter(name -> !TopicNames.isRetry(name))
+                        .forEach(name -> texts.putIfAbsent(name, text));
             }
         }
         if (!texts.keySet().equals(refused.keySet())) {
@@ -272,6 +272,14 @@ public final class RetentionFeature implements Feature {
             });
         }
         refused = texts;
+    }
+
+    /** Returns the topics whose messages end up in a topic. Retries and dead letters come from all that their group consumes. */
+    private Stream<String> sourcesOf(String topic) {
+        String owner = TopicNames.isRetry(topic)
+                ? TopicNames.groupOfRetry(topic)
+                : TopicNames.isDeadLetter(topic) ? topic.substring(TopicNames.DLQ_PREFIX.length()) : null;
+        return Stream.concat(Stream.of(topic), owner == null ? Stream.of() : view.consumedTopics(owner).stream());
     }
 
     private void handOver(List<RaftPeer> successors) {

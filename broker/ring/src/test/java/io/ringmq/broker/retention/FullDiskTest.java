@@ -11,6 +11,7 @@ import io.ringmq.remoting.body.StorageBody;
 import io.ringmq.remoting.body.StorageBody.TopicStorage;
 import io.ringmq.remoting.header.StorageHeaders;
 import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
@@ -84,6 +85,19 @@ class FullDiskTest {
         assertTrue(site.usedBytes() < 25 * FillingRing.MIB, "uses " + site.usedBytes());
         site.send("orders", 1);
         assertEquals(List.of(), site.losses());
+    }
+
+    @Test
+    void aTopicWhoseDeadLettersFillTheDiskIsRefusedAndOthersAreNot() {
+        Command response;
+        while ((response = site.trySend("orders", 0, 32 << 10, "").response()).code() == ResponseCode.SUCCESS) {
+            site.group("billing").sendBack("orders", 0, site.view().maxOffset("orders", 0) - 1, -1);
+            site.finish("billing", "orders");
+            assertTrue(site.usedBytes() < FillingRing.DISK_BYTES - FillingRing.MIB, "no send was refused");
+        }
+
+        assertTrue(String.valueOf(response.remark()).contains("topic %DLQ%billing keeps"), response.remark());
+        site.trySend("clicks", 0, 10, "").response(ResponseCode.SUCCESS);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.RaftPeer;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.simulation.Simulation;
 import io.ringmq.simulation.cluster.Replica;
@@ -17,6 +18,7 @@ import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.RefusalModel;
 import io.ringmq.store.queue.QueueEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -112,10 +114,24 @@ final class Refusals {
         return new RefusalModel.Topic(
                 name + " of " + ring.name,
                 bytes,
-                heldBytes,
+                Math.max(heldBytes, failedBytes(state, name)),
                 limit == null ? Long.MAX_VALUE : limit.bytes(),
                 limit != null && limit.dropsOldest(),
                 isRefused);
+    }
+
+    /** Returns the size of the largest topic with retries or dead letters of a group that consumes a topic. */
+    private static long failedBytes(SharedState state, String topic) {
+        Set<String> groups = Set.copyOf(state.groupsConsuming(topic));
+        return state.topics().stream()
+                .map(TopicConfig::name)
+                .filter(name -> TopicNames.isRetry(name)
+                        ? groups.contains(TopicNames.groupOfRetry(name))
+                        : groups.stream().map(TopicNames::deadLetter).anyMatch(name::equals))
+                .mapToLong(name -> Arrays.stream(state.usedQueues(name))
+                        .mapToLong(id -> state.queues().bytesFrom(name, id, 0))
+                        .sum())
+                .reduce(0, Math::max);
     }
 
     /** A full disk counts if the rings have filled it, or if the leader reaches no majority of voters with room. */
