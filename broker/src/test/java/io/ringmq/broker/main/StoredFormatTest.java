@@ -228,8 +228,8 @@ class StoredFormatTest {
 
     /**
      * The same data at feature level 6. The group {@code stopped} needs the last six messages of {@code backlog}, which are only in a pack.
-     * The topics {@code early} and {@code late} were purged twice, with a dismissal in between, and have a broadcasting reader. The state on
-     * disk has that of {@code early}, and only the log has that of {@code late}.
+     * The topics {@code early} and {@code late} were purged twice, with a dismissal in between, and {@code late} still has a broadcasting reader. The state on
+     * disk has the losses of {@code early}, and only the log has those of {@code late}.
      */
     @Test
     void readsTheDataOfFormat8() throws IOException {
@@ -270,7 +270,7 @@ class StoredFormatTest {
                             .sorted()
                             .toList());
             assertEquals(
-                    List.of("early-listeners", "late-listeners"),
+                    List.of("late-listeners"),
                     shared.retention().readers().stream()
                             .filter(RetentionCommand.Reader::broadcasts)
                             .map(RetentionCommand.Reader::group)

@@ -175,7 +175,8 @@ class FilledDiskIT {
             assertFalse(await.holds(Duration.ofSeconds(40), () -> !cluster.isRunning(0)));
             cluster.terminate(0);
             assertEquals(0, cluster.exitCode(0).orElseThrow());
-            for (int run = 0; run < 3; run++) {
+            // The last quarter of this reserve lasts for three starts.
+            for (int run = 0; run < 2; run++) {
                 disk.fill();
                 cluster.startNode(0);
                 awaitWaitingWrites(cluster);

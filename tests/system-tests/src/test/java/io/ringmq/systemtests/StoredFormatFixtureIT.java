@@ -69,6 +69,7 @@ class StoredFormatFixtureIT {
             LocalCluster cluster = harness.cluster();
             writeTopicsWithRetentions(cluster);
             writeBacklog(cluster);
+            writeRecordsOfRetention(cluster, "early");
             writeRowsThatOutlastTheLog(cluster);
             cluster.createTopic(TOPIC, QUEUES);
             StockClient stock = harness.stock(StockVersion.V5_5_0);
@@ -82,7 +83,6 @@ class StoredFormatFixtureIT {
             writeRecordsOfTables(cluster);
             writeRecordsOfHistories(cluster);
             writeRecordsOfLiteTopics(cluster, "chats");
-            writeRecordsOfRetention(cluster, "early");
             restore(cluster);
             writeRecordsOfLiteTopics(cluster, "jobs");
             writeRecordsOfTheArchive(cluster);
@@ -334,7 +334,9 @@ class StoredFormatFixtureIT {
                 ZipOutputStream zip = new ZipOutputStream(out)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
-                if (!name.equals("LOCK") && !file.startsWith(directory.resolve("audit")) && !name.startsWith("LOG")) {
+                if (!List.of("LOCK", "disk.reserve").contains(name)
+                        && !file.startsWith(directory.resolve("audit"))
+                        && !name.startsWith("LOG")) {
                     zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
                     Files.copy(file, zip);
                     zip.closeEntry();

@@ -82,6 +82,10 @@ class RecordBytesTest {
                         "01000167000000000000000500000000000000090100000001000174",
                         new ExpiryCommand.ExpireGroup("g", 5, 9, true, List.of("t")).toRecord()),
                 new Sample(
+                        RecordType.EXPIRE_GROUP,
+                        "0100016700000000000000050000000000000009010000000100017400000001000175",
+                        new ExpiryCommand.ExpireGroup("g", 5, 9, true, List.of("t"), List.of("u")).toRecord()),
+                new Sample(
                         RecordType.CONDITION,
                         "0100016700017400000001ffffffffffffffff000000000000000700000002",
                         Records.condition(new OffsetCondition("g", "t", 1, -1, 7, 2))),
