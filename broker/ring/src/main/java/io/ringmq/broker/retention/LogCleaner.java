@@ -116,7 +116,7 @@ final class LogCleaner {
             group.snapshots().takeDamagedPacks().forEach(view.packs()::suspect);
             DiskReport ofLeader = leadersDisk();
             // If the leader has deleted the log that this replica lacks, a copy will replace all its files.
-            if (ofLeader != null && own.log().end() < ofLeader.log().start()) {
+            if (ofLeader != null && group.log().endOffset() < ofLeader.log().start()) {
                 makeRoomForCopy(own, ofLeader);
                 return IDLE;
             }
