@@ -164,7 +164,8 @@ public final class RetentionFeature implements Feature {
     private long clean() {
         synchronized (cleaner) {
             // The snapshot of a restored ring may have outdated retentions.
-            return closed || ring.proposals().isRestoring() ? TICK_MS : Math.min(cleaner.step(own), tickMs());
+            long pauseMs = closed || ring.proposals().isRestoring() ? TICK_MS : cleaner.step(own);
+            return pauseMs == LogCleaner.IDLE ? tickMs() : Math.min(pauseMs, TICK_MS);
         }
     }
 
