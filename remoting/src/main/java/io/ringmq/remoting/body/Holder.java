@@ -63,7 +63,8 @@ public record Holder(String group, Kind kind, long bytes, long ageMs) {
         return switch (kind) {
             case CONNECTED -> "let the group catch up ('ringmq group explain " + group + "'), or " + purge;
             case STOPPED, EXPIRED ->
-                "start the group, run 'ringmq group delete " + group + "' if it is abandoned, or " + purge;
+                "start the group, run 'ringmq group delete " + group + "' if it is abandoned, or " + purge
+                        + "; deleting the topic's only group frees nothing without the purge";
             case DEAD_LETTERS ->
                 "run 'ringmq dead-letters resend " + group + " --all' or 'ringmq dead-letters dismiss " + group
                         + " --all'";

@@ -28,7 +28,7 @@ public final class LiveKeys {
     public static final SettingKey<String> DEFAULT_TOPIC_RETENTION = SettingKey.plain(
             "defaultTopicRetention",
             NO_RETENTION,
-            "1s to 36500d, or none",
+            "1s to 36500d, forever, or none",
             "The age at which messages are deleted even if a group needs them, in every topic without a retention of its own.",
             text -> Limits.defaultRetention(text)
                     .map(period -> TopicRetention.format(period.toMillis()))

@@ -63,6 +63,9 @@ public final class RetentionFeature implements Feature {
     private static final long HURRIED_TICK_MS = 100;
     private static final long HAND_OVER_PAUSE_MS = 10_000;
 
+    /** A refusal advises to delete a backlog only if that frees this part of the disk, as a divisor. */
+    private static final int BLAMED_DIVISOR = 1_000;
+
     private final RingServices ring;
     private final RaftGroup group;
     private final SharedState view;
@@ -251,11 +254,7 @@ public final class RetentionFeature implements Feature {
         for (TopicStorage topic :
                 deciding.watermark() == Watermark.FULL ? trimming.survey().topics() : List.<TopicStorage>of()) {
             if (topic.heldBytes() > deciding.roomBytes() && !topic.holders().isEmpty()) {
-                Holder holder = topic.holders().get(0);
-                String text =
-                        "the disks of ring " + ring.identity().ringName() + " are full, and topic " + topic.topic()
-                                + " keeps " + Math.max(1, topic.heldBytes() >> 20) + " MiB for " + holder.describe()
-                                + "; " + holder.cure(topic.topic());
+                String text = refusalText(topic, deciding);
                 // A consumer must be able to store its retries.
                 sourcesOf(topic.topic())
                         .filter(name -> !TopicNames.isRetry(name))
@@ -273,6 +272,19 @@ public final class RetentionFeature implements Feature {
             });
         }
         refused = texts;
+    }
+
+    private String refusalText(TopicStorage topic, DiskReport deciding) {
+        String full = "the disks of ring " + ring.identity().ringName() + " are full";
+        if (topic.heldBytes() < deciding.diskBytes() / BLAMED_DIVISOR) {
+            return full + ", although topic " + topic.topic() + " holds little; "
+                    + (deciding.hasForeignData()
+                            ? "other files take most of the space, so delete those"
+                            : "'ringmq topic list' shows who holds the space");
+        }
+        Holder holder = topic.holders().get(0);
+        return full + ", and topic " + topic.topic() + " keeps " + Math.max(1, topic.heldBytes() >> 20) + " MiB for "
+                + holder.describe() + "; " + holder.cure(topic.topic());
     }
 
     /** Returns the topics whose messages end up in a topic. Retries and dead letters come from all that their group consumes. */

@@ -28,6 +28,9 @@ public record Survey(List<TopicStorage> topics, long bytes, long heldBytes, List
     /** A backlog that is younger than this counts as if it had taken this long. */
     private static final long MIN_AGE_MS = TimeUnit.MINUTES.toMillis(1);
 
+    /** Such a backlog is not projected below this size. */
+    private static final long MIN_YOUNG_BYTES = 1 << 20;
+
     /** A connected group that lags by less is taken to keep up. */
     private static final long BEHIND_MS = TimeUnit.MINUTES.toMillis(10);
 
@@ -107,7 +110,8 @@ public record Survey(List<TopicStorage> topics, long bytes, long heldBytes, List
         }
 
         private boolean grows(TopicStorage topic, Holder holder, long idleMs) {
-            return idleMs <= Math.max(MIN_AGE_MS, holder.ageMs() / 2)
+            return (holder.ageMs() >= MIN_AGE_MS || holder.bytes() >= MIN_YOUNG_BYTES)
+                    && idleMs <= Math.max(MIN_AGE_MS, holder.ageMs() / 2)
                     && switch (holder.kind()) {
                         case CONNECTED ->
                             holder.ageMs() >= BEHIND_MS

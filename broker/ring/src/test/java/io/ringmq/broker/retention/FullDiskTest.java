@@ -247,6 +247,20 @@ class FullDiskTest {
     }
 
     @Test
+    void aSmallBacklogIsNeitherProjectedAtOnceNorBlamedForOtherFiles() {
+        site.group("billing").commit("orders", 0, 0);
+        site.trySend("orders", 0, 20 << 10, "").response(ResponseCode.SUCCESS);
+        site.timer.advance(15_000);
+        assertEquals(1, site.retention().survey().topics().size());
+        assertEquals(List.of(), site.retention().survey().growing());
+
+        site.foreignBytes = FillingRing.DISK_BYTES - site.usedBytes();
+        site.settle();
+        String refusal = String.valueOf(site.retention().refusal("orders"));
+        assertTrue(refusal.endsWith("holds little; other files take most of the space, so delete those"), refusal);
+    }
+
+    @Test
     void theForecastNamesTheStoppedGroupDaysAhead() {
         site.churn(20);
         assertNull(site.storage(null).forecast());
