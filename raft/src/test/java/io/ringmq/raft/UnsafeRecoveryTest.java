@@ -33,11 +33,14 @@ class UnsafeRecoveryTest {
     }
 
     private void writeAndLoseAll(String... texts) {
-        cluster.leader().propose(texts).results();
+        Member leader = cluster.leader();
+        leader.propose(texts).results();
         for (Member member : cluster.up()) {
             member.applier.awaitContains(texts[texts.length - 1]);
         }
-        cluster.up().forEach(cluster::kill);
+        // The leader goes last, or the others could elect a successor and write an entry that it lacks.
+        cluster.up().stream().filter(member -> !member.equals(leader)).toList().forEach(cluster::kill);
+        cluster.kill(leader);
     }
 
     @Test
