@@ -18,10 +18,9 @@ final class LogListing {
         this.destination = destination;
     }
 
-    /** Lists the objects after the last known one, and returns whether there were any. */
-    boolean update() throws IOException {
-        String before = lastName;
-        destination.store().forEach(destination.id().logDirectory(), before, entry -> {
+    /** Lists the objects after the last known one. */
+    void update() throws IOException {
+        destination.store().forEach(destination.id().logDirectory(), lastName, entry -> {
             LogObject object = LogObject.parse(destination.id(), entry.name());
             if (object != null) {
                 add(object);
@@ -29,7 +28,11 @@ final class LogListing {
                 newestModifiedMs = entry.modifiedMs();
             }
         });
-        return !lastName.equals(before);
+    }
+
+    /** Returns the name of the last listed object, or an empty text. */
+    String lastName() {
+        return lastName;
     }
 
     void add(LogObject object) {

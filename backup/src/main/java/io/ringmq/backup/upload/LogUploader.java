@@ -38,6 +38,7 @@ final class LogUploader {
     private boolean ownsPrefix;
     private long listedTerm = -1;
     private long listedAtMs;
+    private String listedName = "";
     private long lastObjectAtMs;
     private long confirmedTimeMs;
 
@@ -142,7 +143,10 @@ final class LogUploader {
             requireOwnPrefix();
             ownsPrefix = true;
         }
-        if (listing.update()) {
+        listing.update();
+        // A listing that has replaced the last one may have had the new objects already.
+        if (!listing.lastName().equals(listedName)) {
+            listedName = listing.lastName();
             lastObjectAtMs = uptimeMs.getAsLong();
         }
         listedAtMs = uptimeMs.getAsLong();

@@ -144,7 +144,7 @@ final class Upkeep {
 
     private LogListing list() throws IOException {
         LogListing listing = new LogListing(destination);
-        boolean unused = listing.update();
+        listing.update();
         return listing;
     }
 

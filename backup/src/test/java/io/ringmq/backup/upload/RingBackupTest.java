@@ -3,6 +3,7 @@ package io.ringmq.backup.upload;
 import static io.ringmq.backup.upload.BackedUpRing.INTERVAL_MS;
 import static io.ringmq.backup.upload.BackedUpRing.NO_FAULTS;
 import static io.ringmq.backup.upload.BackedUpRing.WINDOW_MS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -340,6 +341,21 @@ class RingBackupTest {
             assertProblem("that this ring does not have", other.leader());
             assertEquals(0, other.leader().backup.pendingOffset());
             assertEquals(before, ring.store.names(""));
+        }
+    }
+
+    @Test
+    void aFollowerSeesUploadsInTheListingsOfItsSurveysToo() throws IOException {
+        ring.run(10, 100);
+        Destination follower = new Destination(
+                ring.store, ring.id, ring.members.get(1), new BackupOptions(INTERVAL_MS, ring.windowMs, Map.of()));
+        LogUploader uploader = new LogUploader(follower, () -> ring.nowMs);
+        for (int minute = 0; minute < 7; minute++) {
+            ring.run(60, 100);
+            LogListing complete = new LogListing(follower);
+            complete.update();
+            uploader.replaceListing(complete);
+            assertDoesNotThrow(uploader::run);
         }
     }
 
