@@ -214,9 +214,12 @@ class ServiceMetricsTest {
 
     @Test
     void theTopicThatFillsTheDiskIsNamedUnlessNamesAreHidden() {
-        ring.disk = () -> new DiskUsage(1 << 30, 1_000);
         backlog("small", 1);
         backlog("a", 100);
+        // So small a backlog is projected once it has grown for a minute.
+        ring.timer.advance(60_000);
+        ring.send("a", "body", "").response(ResponseCode.SUCCESS);
+        ring.disk = () -> new DiskUsage(1 << 30, 1_000);
         ring.timer.advance(20_000);
 
         scrape(9, Map.of());
