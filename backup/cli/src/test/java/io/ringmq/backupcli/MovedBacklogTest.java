@@ -31,6 +31,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -287,6 +288,10 @@ class MovedBacklogTest {
             try (Admin admin = restored.admin()) {
                 assertEquals(1, admin.messages().byKey("chat", "k0").size());
             }
+        }
+        try (Admin admin = node.admin()) {
+            // No group reads the copy, so the limit would delete its front.
+            admin.settings().change(Map.of("maxLogBytes", "unlimited"));
         }
         node.backup("restore --topic chat --as back --at " + at).ok();
         assertEquals(
