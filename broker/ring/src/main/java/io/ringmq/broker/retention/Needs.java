@@ -184,8 +184,9 @@ final class Needs {
         if (view.isNewGroup(group, topic) && (broadcasts || !(subscribes || reader != null))) {
             return;
         }
+        // A group that has returned needs its retries, although it does not subscribe to those of its pops.
         boolean expired = !view.hasProgress(group, topic)
-                && (view.hasExpired(group, topic) || (TopicNames.isRetry(topic) && hasExpired(group)));
+                && (TopicNames.isRetry(topic) ? hasExpired(group) : view.hasExpired(group, topic));
         Kind kind = (expired && !subscribes) ? Kind.EXPIRED : profile == null ? Kind.STOPPED : Kind.CONNECTED;
         LiteProgress lite = view.liteProgress(group, topic);
         if (lite == null) {

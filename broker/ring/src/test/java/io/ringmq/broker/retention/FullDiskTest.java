@@ -145,6 +145,22 @@ class FullDiskTest {
     }
 
     @Test
+    void aGroupThatHasReturnedKeepsTheRetriesThatItHasNotReadSince() {
+        site.ring.createTopic("%RETRY%back", 1);
+        site.send("%RETRY%back", 3_000);
+        site.group("back").commit("%RETRY%back", 0, 1);
+        site.set("groupExpirySec=80");
+        site.timer.advance(300_000);
+        site.set("groupExpirySec=0");
+        site.group("back").commit("orders", 0, 0);
+        site.churn(80);
+
+        site.foreignBytes = 31 * FillingRing.MIB;
+        site.settle();
+        assertEquals(List.of(), site.losses());
+    }
+
+    @Test
     void aPurgeIsRecordedUntilItIsDismissedAndGivesTheSpaceBack() {
         site.ring.createTopic("small", 1);
         site.send("small", 3);
