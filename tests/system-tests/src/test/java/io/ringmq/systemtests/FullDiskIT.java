@@ -48,6 +48,7 @@ class FullDiskIT {
                 spec -> spec.withBrokerKey("dataDir", disk.resolve("{node}").toString())
                         .withBrokerKey("segmentBytes", "16MiB")
                         .withBrokerKey("diskSpaceCleanForciblyRatio", "100")
+                        .withBrokerKey("diskSpaceWarningLevelRatio", "100")
                         .withBrokerKey("minFreeDiskBytes", Long.toString(RESERVE_BYTES)))) {
             fillAndFree(harness, disk);
         } finally {
@@ -63,12 +64,13 @@ class FullDiskIT {
         var unused = stock.run("StockPullConsumer", TIMEOUT, "--topic", "full", "--group", "stopped");
         List<String> acked = new ArrayList<>();
         EventLog last = new EventLog();
-        for (int round = 0; round < MAX_ROUNDS && !last.has("failed"); round++) {
+        // A follower can notice the full disk first, which refuses only this topic.
+        for (int round = 0; round < MAX_ROUNDS && !last.of("failed").toString().contains("bytes free"); round++) {
             last = send(stock, "r" + round);
             acked.addAll(last.ids("sent"));
         }
         assertTrue(last.has("failed"), "the disk never filled up");
-        String failure = last.of("failed").get(0).toString();
+        String failure = last.of("failed").toString();
         Matcher free = Pattern.compile("disk is full .(\\d+) bytes free").matcher(failure);
         assertTrue(free.find(), "the refusal names the disk: " + failure);
         assertTrue(Long.parseLong(free.group(1)) > RESERVE_BYTES / 2, "sends have used the reserve: " + failure);
