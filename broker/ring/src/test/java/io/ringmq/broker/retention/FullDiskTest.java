@@ -89,11 +89,12 @@ class FullDiskTest {
 
     @Test
     void aTopicWhoseDeadLettersFillTheDiskIsRefusedAndOthersAreNot() {
-        Command response;
-        while ((response = site.trySend("orders", 0, 32 << 10, "").response()).code() == ResponseCode.SUCCESS) {
+        Command response = site.trySend("orders", 0, 32 << 10, "").response();
+        while (response.code() == ResponseCode.SUCCESS) {
             site.group("billing").sendBack("orders", 0, site.view().maxOffset("orders", 0) - 1, -1);
             site.finish("billing", "orders");
             assertTrue(site.usedBytes() < FillingRing.DISK_BYTES - FillingRing.MIB, "no send was refused");
+            response = site.trySend("orders", 0, 32 << 10, "").response();
         }
 
         assertTrue(String.valueOf(response.remark()).contains("topic %DLQ%billing keeps"), response.remark());
