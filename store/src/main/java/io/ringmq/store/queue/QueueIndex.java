@@ -6,7 +6,6 @@ import io.ringmq.store.state.StateBatch;
 import io.ringmq.store.state.StateEntry;
 import io.ringmq.store.state.StateStore;
 import io.ringmq.store.state.StateStoreException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,16 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds messages by queue offset and by time. One index record covers the messages that one log entry added to one
- * queue, so a batch shares the cost of a put. Keys are big-endian and therefore sort by offset:
- *
- * <pre>
- *  offset  size  field of the key
- *  0       4     topic id
- *  4       4     queue id
- *  8       8     queue offset of the first message of the record
- * </pre>
- *
- * <p>The value is an {@link IndexRecord}. Reads are thread-safe and see what has been written to the store.
+ * queue, so a batch shares the cost of a put. See {@link IndexKeys} and {@link IndexRecord} for the layout. Readers prefer the
+ * {@link IndexPages}, which repeat the entries. Reads are thread-safe and see what has been written to the store.
  */
 public final class QueueIndex {
     /** Stands for the size of the earlier messages where a record must not have it. */
@@ -40,12 +31,6 @@ public final class QueueIndex {
 
     private static final int SAMPLE_MESSAGES = 64;
 
-    private static final int TOPIC_BYTES = Integer.BYTES;
-    private static final int QUEUE_BYTES = TOPIC_BYTES + Integer.BYTES;
-    private static final int KEY_BYTES = QUEUE_BYTES + Long.BYTES;
-
-    private static final byte[] AFTER_ALL_KEYS = afterAllKeys();
-
     /**
      * A range deletion slows later reads as much as several records do, so fewer messages than this are not trimmed
      * yet.
@@ -54,10 +39,11 @@ public final class QueueIndex {
 
     private static final int MAX_RANGES_PER_WRITE = 256;
 
-    /** A search reads this many entries at once when it has come so close. */
+    /** Where there is no page, a search reads this many entries at once when it has come so close. */
     private static final int SEARCH_BLOCK = 32;
 
     private final StateStore store;
+    private final IndexPages pages;
 
     /** Created by the first search, and dropped when entries have been deleted. Topic ids are not used again. */
     private volatile @Nullable SearchCache searched;
@@ -67,6 +53,7 @@ public final class QueueIndex {
 
     public QueueIndex(StateStore store) {
         this.store = store;
+        pages = new IndexPages(store);
     }
 
     /** Sets the clock with which searches by time detect store times in the future. */
@@ -78,7 +65,8 @@ public final class QueueIndex {
      * Appends messages that are consecutive in the log to a queue.
      *
      * @param baseOffset the queue offset of the first message; the caller must keep a queue's offsets contiguous
-     * @param bytesBefore the size of the queue's counted messages so far, or {@link #UNCOUNTED}
+     * @param bytesBefore the size of the queue's counted messages so far, or {@link #UNCOUNTED} for the format of release 0.4.0, which
+     *     also has no pages
      * @param messages at least one message
      */
     public void append(
@@ -92,7 +80,13 @@ public final class QueueIndex {
             throw new IllegalStateException(
                     "an index record needs messages and a queue offset >= 0, not " + messages + " at " + baseOffset);
         }
-        batch.put(Family.QUEUE_INDEX, key(topicId, queueId, baseOffset), IndexRecord.encode(messages, bytesBefore));
+        batch.put(
+                Family.QUEUE_INDEX,
+                IndexKeys.of(topicId, queueId, baseOffset),
+                IndexRecord.encode(messages, bytesBefore));
+        if (bytesBefore != UNCOUNTED) {
+            pages.append(batch, topicId, queueId, baseOffset, messages);
+        }
     }
 
     /** Receives the end offsets of queues. */
@@ -110,21 +104,20 @@ public final class QueueIndex {
     /** Visits every queue that has or had messages, with one lookup each. */
     public void forEachEnd(EndVisitor visitor) {
         forEachLast(last -> {
-            ByteBuffer key = ByteBuffer.wrap(last.key());
             visitor.visit(
-                    key.getInt(0),
-                    key.getInt(TOPIC_BYTES),
+                    IndexKeys.topicId(last.key()),
+                    IndexKeys.queueId(last.key()),
                     endOf(last),
                     Math.max(0, bytesBefore(last, Long.MAX_VALUE)));
         });
     }
 
     private void forEachLast(Consumer<StateEntry> visitor) {
-        StateEntry last = store.floor(Family.QUEUE_INDEX, AFTER_ALL_KEYS, 0);
+        StateEntry last = store.floor(Family.QUEUE_INDEX, IndexKeys.AFTER_ALL, 0);
         while (last != null) {
             visitor.accept(last);
             // A queue's prefix sorts before all its keys, and after those of every earlier queue.
-            last = store.floor(Family.QUEUE_INDEX, Arrays.copyOf(last.key(), QUEUE_BYTES), 0);
+            last = store.floor(Family.QUEUE_INDEX, Arrays.copyOf(last.key(), IndexKeys.QUEUE_BYTES), 0);
         }
     }
 
@@ -134,7 +127,8 @@ public final class QueueIndex {
     }
 
     private static long endOf(StateEntry record) {
-        return offsetOf(record.key()) + IndexRecord.decode(0, record.value()).size();
+        return IndexKeys.offset(record.key())
+                + IndexRecord.decode(0, record.value()).size();
     }
 
     /** Returns the size of a queue's counted messages before an offset in a record or at its end, or {@link #UNCOUNTED}. */
@@ -142,7 +136,7 @@ public final class QueueIndex {
         if (record == null) {
             return UNCOUNTED;
         }
-        long base = offsetOf(record.key());
+        long base = IndexKeys.offset(record.key());
         long bytes = IndexRecord.decode(base, record.value(), offset - base).stream()
                 .mapToLong(QueueEntry::sizeBytes)
                 .sum();
@@ -158,11 +152,17 @@ public final class QueueIndex {
         if (from >= to) {
             return 0;
         }
-        long before = bytesBefore(store.floor(Family.QUEUE_INDEX, key(topicId, queueId, from), QUEUE_BYTES), from);
+        long before = bytesBefore(
+                store.floor(Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, from), IndexKeys.QUEUE_BYTES), from);
         if (before != UNCOUNTED) {
             return Math.max(
                     0,
-                    bytesBefore(store.floor(Family.QUEUE_INDEX, key(topicId, queueId, to - 1), QUEUE_BYTES), to)
+                    bytesBefore(
+                                    store.floor(
+                                            Family.QUEUE_INDEX,
+                                            IndexKeys.of(topicId, queueId, to - 1),
+                                            IndexKeys.QUEUE_BYTES),
+                                    to)
                             - before);
         }
         long stride = Math.max(SAMPLE_MESSAGES, (to - from + SAMPLES - 1) / SAMPLES);
@@ -214,10 +214,9 @@ public final class QueueIndex {
         }
 
         void trimQueue(StateEntry last) {
-            ByteBuffer key = ByteBuffer.wrap(last.key());
-            int topicId = key.getInt(0);
-            int queueId = key.getInt(TOPIC_BYTES);
-            long lastBase = offsetOf(last.key());
+            int topicId = IndexKeys.topicId(last.key());
+            int queueId = IndexKeys.queueId(last.key());
+            long lastBase = IndexKeys.offset(last.key());
             long firstBase = baseOf(topicId, queueId, 0);
             if (lastBase - firstBase < MIN_TRIMMED_MESSAGES) {
                 return;
@@ -229,7 +228,7 @@ public final class QueueIndex {
             if (keptBase - firstBase < MIN_TRIMMED_MESSAGES) {
                 return;
             }
-            ranges.add(KeyRange.of(key(topicId, queueId, 0), key(topicId, queueId, keptBase)));
+            ranges.add(KeyRange.of(IndexKeys.of(topicId, queueId, 0), IndexKeys.of(topicId, queueId, keptBase)));
             removed += keptBase - firstBase;
             if (ranges.size() == MAX_RANGES_PER_WRITE) {
                 write();
@@ -241,7 +240,10 @@ public final class QueueIndex {
                 return;
             }
             try (StateBatch batch = store.newBatch()) {
-                ranges.forEach(range -> batch.deleteRange(Family.QUEUE_INDEX, range));
+                for (KeyRange range : ranges) {
+                    batch.deleteRange(Family.QUEUE_INDEX, range);
+                    pages.trim(batch, range);
+                }
                 batch.prune();
             }
             searched = null;
@@ -252,17 +254,18 @@ public final class QueueIndex {
     /** Returns the first offset of the record that has an offset, or else of the first record. */
     private long baseOf(int topicId, int queueId, long offset) {
         AtomicLong base = new AtomicLong();
-        store.scanFromFloor(Family.QUEUE_INDEX, key(topicId, queueId, offset), QUEUE_BYTES, (key, value) -> {
-            base.set(offsetOf(key));
-            return false;
-        });
+        store.scanFromFloor(
+                Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, offset), IndexKeys.QUEUE_BYTES, (key, value) -> {
+                    base.set(IndexKeys.offset(key));
+                    return false;
+                });
         return base.get();
     }
 
     /** Removes the index of all queues of a topic. */
     public void deleteTopic(StateBatch batch, int topicId) {
-        byte[] prefix = ByteBuffer.allocate(TOPIC_BYTES).putInt(topicId).array();
-        batch.deleteRange(Family.QUEUE_INDEX, KeyRange.prefix(prefix));
+        batch.deleteRange(Family.QUEUE_INDEX, IndexKeys.ofTopic(topicId));
+        pages.deleteTopic(batch, topicId);
         searched = null;
     }
 
@@ -274,13 +277,31 @@ public final class QueueIndex {
      *     yet
      */
     public List<QueueEntry> read(int topicId, int queueId, long fromOffset, int maxEntries) {
-        List<QueueEntry> entries = new ArrayList<>(Math.min(maxEntries, 64));
+        return read(topicId, queueId, fromOffset, maxEntries, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #read(int, int, long, int)}, for a caller that knows the end of the queue. That saves a reader near the end a lookup. */
+    public List<QueueEntry> read(int topicId, int queueId, long fromOffset, int maxEntries, long endOffset) {
         if (fromOffset < 0 || maxEntries < 1) {
-            return entries;
+            return List.of();
         }
-        byte[] from = key(topicId, queueId, fromOffset);
-        store.scanFromFloor(Family.QUEUE_INDEX, from, QUEUE_BYTES, (key, value) -> {
-            long base = offsetOf(key);
+        List<QueueEntry> entries = new ArrayList<>(Math.min(maxEntries, IndexPages.ENTRIES));
+        while (entries.size() < maxEntries) {
+            long next = fromOffset + entries.size();
+            if (next >= IndexPages.baseOf(endOffset)
+                    || !pages.read(topicId, queueId, next, maxEntries - entries.size(), entries)) {
+                readRecords(topicId, queueId, fromOffset, maxEntries, entries);
+                break;
+            }
+        }
+        return entries;
+    }
+
+    /** Continues a list that begins at an offset. */
+    private void readRecords(int topicId, int queueId, long fromOffset, int maxEntries, List<QueueEntry> entries) {
+        byte[] from = IndexKeys.of(topicId, queueId, fromOffset + entries.size());
+        store.scanFromFloor(Family.QUEUE_INDEX, from, IndexKeys.QUEUE_BYTES, (key, value) -> {
+            long base = IndexKeys.offset(key);
             long wanted = fromOffset + entries.size();
             if (base > wanted) {
                 return false;
@@ -288,7 +309,6 @@ public final class QueueIndex {
             IndexRecord.decode(base, value, wanted - base, maxEntries - entries.size(), entries);
             return entries.size() < maxEntries;
         });
-        return entries;
     }
 
     /**
@@ -341,7 +361,7 @@ public final class QueueIndex {
             QueueEntry entry = entries.find(offset);
             return entry == null ? TimeSearch.REMOVED : entry.storeTimestampMs();
         };
-        return searchByTimestamp(storedMs, minOffset, maxOffset, timestampMs, boundary);
+        return search(storedMs, minOffset, maxOffset, timestampMs, boundary);
     }
 
     /**
@@ -351,16 +371,21 @@ public final class QueueIndex {
      */
     public long searchByTimestamp(
             LongUnaryOperator storedMs, long minOffset, long maxOffset, long timestampMs, Boundary boundary) {
-        boolean upper = boundary == Boundary.UPPER;
         // In a short queue, the search asks for the same offsets repeatedly.
         Map<Long, Long> known = new HashMap<>();
         LongUnaryOperator cached = offset -> known.computeIfAbsent(offset, storedMs::applyAsLong);
+        return search(cached, minOffset, maxOffset, timestampMs, boundary);
+    }
+
+    private long search(
+            LongUnaryOperator storedMs, long minOffset, long maxOffset, long timestampMs, Boundary boundary) {
+        boolean upper = boundary == Boundary.UPPER;
         long targetMs = upper && timestampMs < Long.MAX_VALUE ? timestampMs + 1 : timestampMs;
-        long found = new TimeSearch(cached, targetMs).first(minOffset, maxOffset, nowMs.getAsLong());
+        long found = new TimeSearch(storedMs, targetMs).first(minOffset, maxOffset, nowMs.getAsLong());
         return upper && found > minOffset ? found - 1 : found;
     }
 
-    /** The lookups of one search. The ends of its range and the round offsets come from the cache, and the others from one block. */
+    /** The lookups of one search. The ends of its range and the starts of pages come from the cache, and the others from one page. */
     private final class Lookups {
         private final int topicId;
         private final int queueId;
@@ -369,6 +394,7 @@ public final class QueueIndex {
         private final SearchCache cache;
         private List<QueueEntry> block = List.of();
         private long base;
+        private long missingPage = -1;
 
         Lookups(int topicId, int queueId, long minOffset, long maxOffset) {
             this.topicId = topicId;
@@ -385,7 +411,7 @@ public final class QueueIndex {
         /** Returns the entry at an offset below the end of its queue, or null if it and all earlier entries have been deleted. */
         @Nullable
         QueueEntry find(long offset) {
-            if (offset % SEARCH_BLOCK == 0 || offset == first || offset == last) {
+            if (offset % IndexPages.ENTRIES == 0 || offset == first || offset == last) {
                 QueueEntry cached = cache.get(topicId, queueId, offset);
                 QueueEntry entry = cached == null ? lookUp(offset) : cached;
                 if (cached == null && entry != null) {
@@ -393,24 +419,41 @@ public final class QueueIndex {
                 }
                 return entry;
             }
+            return lookUp(offset);
+        }
+
+        private @Nullable QueueEntry lookUp(long offset) {
             if (!isInBlock(offset)) {
-                base = Math.max(first, offset - offset % SEARCH_BLOCK);
-                block = read(topicId, queueId, base, SEARCH_BLOCK);
+                readBlock(offset);
             }
-            return isInBlock(offset) ? block.get((int) (offset - base)) : lookUp(offset);
+            return isInBlock(offset) ? block.get((int) (offset - base)) : lookUpRecord(offset);
+        }
+
+        private void readBlock(long offset) {
+            block = new ArrayList<>(IndexPages.ENTRIES);
+            base = IndexPages.baseOf(offset);
+            if (base != missingPage && pages.read(topicId, queueId, base, IndexPages.ENTRIES, block)) {
+                return;
+            }
+            missingPage = base;
+            if (offset % SEARCH_BLOCK != 0 && offset != first && offset != last) {
+                base = Math.max(first, offset - offset % SEARCH_BLOCK);
+                readRecords(topicId, queueId, base, SEARCH_BLOCK, block);
+            }
         }
 
         private boolean isInBlock(long offset) {
             return offset >= base && offset - base < block.size();
         }
 
-        private @Nullable QueueEntry lookUp(long offset) {
-            StateEntry found = store.floor(Family.QUEUE_INDEX, key(topicId, queueId, offset), QUEUE_BYTES);
+        private @Nullable QueueEntry lookUpRecord(long offset) {
+            StateEntry found =
+                    store.floor(Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, offset), IndexKeys.QUEUE_BYTES);
             if (found == null) {
                 return null;
             }
             List<QueueEntry> entries = new ArrayList<>(1);
-            long recordBase = offsetOf(found.key());
+            long recordBase = IndexKeys.offset(found.key());
             IndexRecord.decode(recordBase, found.value(), offset - recordBase, 1, entries);
             if (entries.isEmpty()) {
                 throw new StateStoreException(
@@ -418,23 +461,5 @@ public final class QueueIndex {
             }
             return entries.getFirst();
         }
-    }
-
-    private static byte[] key(int topicId, int queueId, long queueOffset) {
-        return ByteBuffer.allocate(KEY_BYTES)
-                .putInt(topicId)
-                .putInt(queueId)
-                .putLong(queueOffset)
-                .array();
-    }
-
-    private static byte[] afterAllKeys() {
-        byte[] key = new byte[KEY_BYTES];
-        Arrays.fill(key, (byte) 0xFF);
-        return key;
-    }
-
-    private static long offsetOf(byte[] key) {
-        return ByteBuffer.wrap(key).getLong(QUEUE_BYTES);
     }
 }

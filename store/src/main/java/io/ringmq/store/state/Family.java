@@ -36,7 +36,14 @@ public enum Family {
     /** The retentions of topics, the index of their archived messages, the starts of queues, and losses. */
     ARCHIVE,
     /** The index of lite topics, their subscriptions, and the progress of groups in them. */
-    LITE;
+    LITE,
+    /** Copies of the entries in {@link #QUEUE_INDEX}, in larger pieces. Each replica has its own selection. */
+    QUEUE_PAGES;
+
+    /** Returns whether replicas that have applied the same log may differ in this family, because it only speeds up searches. */
+    public boolean isLocal() {
+        return this == KEY_INDEX || this == QUEUE_PAGES;
+    }
 
     /**
      * Returns whether the family is created only on its first write. A release cannot open a store with a family that

@@ -214,6 +214,7 @@ final class RocksInstance implements AutoCloseable {
         ColumnFamilyOptions ordinary = familyOptions(table(cache));
         ColumnFamilyOptions timers = timers(withBlobFiles(familyOptions(table(cache))));
         ColumnFamilyOptions index = index(familyOptions(table(cache)));
+        ColumnFamilyOptions pages = index(familyOptions(table(cache).setFilterPolicy(bloom)));
         ColumnFamilyOptions rowKeys =
                 familyOptions(partitionedTable(cache).setFilterPolicy(bloom).setPartitionFilters(true));
         ColumnFamilyOptions rows = index(withBlobFiles(familyOptions(partitionedTable(cache))));
@@ -228,6 +229,7 @@ final class RocksInstance implements AutoCloseable {
                 ordinary,
                 timers,
                 index,
+                pages,
                 rowKeys,
                 rows,
                 archive,
@@ -238,6 +240,7 @@ final class RocksInstance implements AutoCloseable {
                 switch (family) {
                     case TIMERS -> timers;
                     case QUEUE_INDEX, KEY_INDEX -> index;
+                    case QUEUE_PAGES -> pages;
                     case PRODUCERS -> producers;
                     case ROW_KEYS, LITE -> rowKeys;
                     case ROWS -> rows;

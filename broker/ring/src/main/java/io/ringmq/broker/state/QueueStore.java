@@ -543,7 +543,7 @@ public final class QueueStore implements QueueView {
     private List<QueueEntry> readFromLog(StoredQueue queue, long fromOffset, int maxEntries) {
         return fromOffset < firstInLog(queue)
                 ? List.of()
-                : index.read(queue.topic().id(), queue.queueId(), fromOffset, maxEntries);
+                : index.read(queue.topic().id(), queue.queueId(), fromOffset, maxEntries, queue.maxOffset());
     }
 
     @Override

@@ -39,6 +39,7 @@ import java.nio.charset.StandardCharsets;
  *  ROW_KEYS, ROWS  see RowKeys
  *  ARCHIVE      see ArchiveIndex
  *  LITE         see LiteKeys
+ *  QUEUE_PAGES  see IndexPages
  * </pre>
  *
  * <p>Topic ids are never reused, so leftover data of a deleted topic cannot be mistaken for that of a new one.

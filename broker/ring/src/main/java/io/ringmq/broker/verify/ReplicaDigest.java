@@ -45,8 +45,7 @@ final class ReplicaDigest {
         this.toOffset = toOffset;
         this.state = state;
         for (Family family : Family.values()) {
-            // The key index depends on when a node began to index, and lookups verify it against the messages anyway.
-            if (family == Family.KEY_INDEX) {
+            if (family.isLocal()) {
                 continue;
             }
             // A replica at a lower level has no such part.

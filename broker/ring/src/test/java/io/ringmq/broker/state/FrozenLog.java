@@ -56,7 +56,7 @@ record FrozenLog(List<Step> steps) {
         CRC32C crc = new CRC32C();
         for (Family family : Family.values()) {
             store.scan(family, KeyRange.all(), StateStore.Direction.ASCENDING, (key, value) -> {
-                if (family != Family.KEY_INDEX && SharedState.isSameEverywhere(family, key)) {
+                if (!family.isLocal() && SharedState.isSameEverywhere(family, key)) {
                     crc.update(ByteBuffer.allocate(3 * Integer.BYTES)
                             .putInt(family.name().hashCode())
                             .putInt(key.length)

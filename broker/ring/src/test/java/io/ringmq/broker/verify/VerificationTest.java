@@ -101,7 +101,7 @@ class VerificationTest {
         assertTrue(first.ended(), first.toString());
         assertEquals(replica.ring().group().log().lastIndex(), first.index());
         List<String> names = new ArrayList<>();
-        for (Family family : EnumSet.complementOf(EnumSet.of(Family.KEY_INDEX))) {
+        for (Family family : EnumSet.complementOf(EnumSet.of(Family.KEY_INDEX, Family.QUEUE_PAGES))) {
             names.add("state " + family);
         }
         names.add(LOG);

@@ -70,6 +70,7 @@ public final class ReplicasEqual implements Check {
             // A replica trims the coalesced keys of full segments even before it deletes them. KeptMessages looks keys
             // up instead.
             case KEY_INDEX -> key[0] != -1;
+            case QUEUE_PAGES -> true;
             case META -> Arrays.equals(key, PACKED_FROM);
             default -> false;
         };
