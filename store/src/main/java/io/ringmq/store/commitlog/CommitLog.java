@@ -2,6 +2,7 @@ package io.ringmq.store.commitlog;
 
 import io.ringmq.store.BytesRead;
 import io.ringmq.store.disk.Disk;
+import io.ringmq.store.disk.DiskFile;
 import io.ringmq.store.disk.DiskFullException;
 import io.ringmq.store.disk.SpaceWait;
 import java.io.IOException;
@@ -210,6 +211,28 @@ public final class CommitLog implements AutoCloseable {
     public void readFully(long physicalOffset, ByteBuffer dst) {
         BytesRead.add(dst.remaining());
         reader.bytes(physicalOffset, dst, startOffset, endOffset());
+    }
+
+    /**
+     * Returns a source for many short reads in a range, which must follow at once. It saves their system calls if the range is in the
+     * page cache, and is not near the end of the log, where the file still changes.
+     */
+    public ByteSource scattered(long fromOffset, long toOffset) {
+        Segment segment = toOffset + DiskFile.CACHED_CHUNK_BYTES <= endOffset() ? segments.segmentAt(fromOffset) : null;
+        DiskFile.CachedRange cached = segment == null
+                ? null
+                : segment.file().cached(fromOffset - segment.baseOffset(), toOffset - segment.baseOffset());
+        if (segment == null || cached == null) {
+            return this::readFully;
+        }
+        return (physicalOffset, dst) -> {
+            int bytes = dst.remaining();
+            if (physicalOffset >= startOffset && cached.copy(dst, physicalOffset - segment.baseOffset())) {
+                BytesRead.add(bytes);
+            } else {
+                readFully(physicalOffset, dst);
+            }
+        };
     }
 
     /**

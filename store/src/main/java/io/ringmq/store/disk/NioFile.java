@@ -7,6 +7,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file of {@link NioDisk}. Interrupting any thread inside a {@link FileChannel} closes the channel for all threads.
@@ -24,6 +25,7 @@ final class NioFile implements DiskFile {
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(STAGING_BYTES));
 
     private final Path path;
+    private final MappedChunks mapped = new MappedChunks();
     private volatile FileChannel channel;
     private volatile boolean closed;
 
@@ -52,6 +54,11 @@ final class NioFile implements DiskFile {
         } finally {
             dst.limit(limit);
         }
+    }
+
+    @Override
+    public @Nullable CachedRange cached(long from, long to) {
+        return mapped.cached(channel, from, to);
     }
 
     @Override
@@ -109,7 +116,10 @@ final class NioFile implements DiskFile {
 
     @Override
     public void truncate(long sizeBytes) throws IOException {
-        uninterrupted(open -> open.truncate(sizeBytes));
+        synchronized (mapped) {
+            mapped.unmapAll();
+            uninterrupted(open -> open.truncate(sizeBytes));
+        }
     }
 
     @Override
@@ -126,7 +136,11 @@ final class NioFile implements DiskFile {
     @Override
     public void close() throws IOException {
         closed = true;
-        channel.close();
+        try {
+            channel.close();
+        } finally {
+            mapped.unmapAll();
+        }
     }
 
     private interface Operation<T> {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that repeats an operation that lacks space, after taking some from a {@link DiskReserve}. When that has no
@@ -197,6 +198,11 @@ public final class ReservedDisk implements Disk {
         @Override
         public int read(ByteBuffer dst, long position) throws IOException {
             return file.read(dst, position);
+        }
+
+        @Override
+        public @Nullable CachedRange cached(long from, long to) {
+            return file.cached(from, to);
         }
 
         @Override

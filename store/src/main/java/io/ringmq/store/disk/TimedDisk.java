@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A disk that reports how long each force of a file took. */
 public final class TimedDisk implements Disk {
@@ -85,6 +86,11 @@ public final class TimedDisk implements Disk {
         @Override
         public int read(ByteBuffer dst, long position) throws IOException {
             return file.read(dst, position);
+        }
+
+        @Override
+        public @Nullable CachedRange cached(long from, long to) {
+            return file.cached(from, to);
         }
 
         @Override

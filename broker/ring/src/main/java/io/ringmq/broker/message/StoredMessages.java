@@ -8,6 +8,7 @@ import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.MalformedMessageException;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.transport.PooledBody;
+import io.ringmq.store.commitlog.ByteSource;
 import io.ringmq.store.commitlog.CommitLog;
 import io.ringmq.store.commitlog.CorruptLogException;
 import io.ringmq.store.commitlog.Frame;
@@ -45,6 +46,14 @@ public final class StoredMessages {
      * a frame, but not sizable messages of other queues.
      */
     private static final int MAX_GAP_BYTES = 512;
+
+    /**
+     * Messages are {@linkplain CommitLog#scattered scattered} if they need this many reads, which lie at most this far apart on average.
+     * Otherwise system calls cost less than checking and mapping the pages in between.
+     */
+    private static final int MIN_SCATTERED_READS = 4;
+
+    private static final int MAX_SCATTERED_STRIDE_BYTES = 32 << 10;
 
     /** A larger message is read with its entry, so that an imitated size cannot cause a large read. */
     private static final int MAX_PROBED_BYTES = 64 << 10;
@@ -107,6 +116,7 @@ public final class StoredMessages {
      */
     public ByteBuffer read(List<QueueEntry> entries, ByteBuffer body) {
         RecordVerifier check = new RecordVerifier(body);
+        ByteSource source = sourceOf(entries);
         body.position(RecordFormat.HEADER_BYTES);
         int from = 0;
         while (from < entries.size()) {
@@ -118,20 +128,34 @@ public final class StoredMessages {
             }
             from = isMoved(entries.get(from).physicalOffset())
                     ? readMoved(entries, from, body)
-                    : readLogged(entries, from, body, check);
+                    : readLogged(source, entries, from, body, check);
         }
         return body.flip().position(RecordFormat.HEADER_BYTES);
     }
 
+    private ByteSource sourceOf(List<QueueEntry> entries) {
+        int reads = 1;
+        for (int i = 1; i < entries.size(); i++) {
+            reads += isNear(entries, i) || entries.get(i).isRow() ? 0 : 1;
+        }
+        long bytes = reads < MIN_SCATTERED_READS ? 0 : span(entries.getFirst(), entries.getLast());
+        if (bytes <= 0 || bytes > (long) reads * MAX_SCATTERED_STRIDE_BYTES) {
+            return log::readFully;
+        }
+        long start = entries.getFirst().physicalOffset();
+        return log.scattered(start - RecordFormat.HEADER_BYTES, start + bytes);
+    }
+
     /** Reads a run of messages from the log, and returns the index after it. That is the same index if they have just been moved. */
-    private int readLogged(List<QueueEntry> entries, int from, ByteBuffer body, RecordVerifier check) {
+    private int readLogged(
+            ByteSource source, List<QueueEntry> entries, int from, ByteBuffer body, RecordVerifier check) {
         int to = endOfRun(entries, from, body.remaining());
         List<QueueEntry> run = entries.subList(from, to);
         try {
             try {
-                readRun(run, body, check);
+                readRun(source, run, body, check);
             } catch (CorruptLogException e) {
-                var _ = afterRepair(e, () -> readRun(run, body, check));
+                var _ = afterRepair(e, () -> readRun(log::readFully, run, body, check));
             }
             return to;
         } catch (OffsetRemovedException e) {
@@ -368,7 +392,7 @@ public final class StoredMessages {
      * @throws CorruptLogException if a message is damaged; the buffer's position and the content before it are then
      *     unchanged
      */
-    private ByteBuffer readRun(List<QueueEntry> run, ByteBuffer body, RecordVerifier check) {
+    private ByteBuffer readRun(ByteSource source, List<QueueEntry> run, ByteBuffer body, RecordVerifier check) {
         QueueEntry first = run.get(0);
         int runStart = body.position();
         int headerStart = runStart - RecordFormat.HEADER_BYTES;
@@ -376,7 +400,7 @@ public final class StoredMessages {
         int coveredRest = body.getInt(headerStart + Long.BYTES);
         try {
             int bytes = RecordFormat.HEADER_BYTES + (int) span(first, run.getLast());
-            log.readFully(first.physicalOffset() - RecordFormat.HEADER_BYTES, body.slice(headerStart, bytes));
+            source.readFully(first.physicalOffset() - RecordFormat.HEADER_BYTES, body.slice(headerStart, bytes));
             for (QueueEntry entry : run) {
                 if (!check.isIntact(
                         runStart + (int) (entry.physicalOffset() - first.physicalOffset()), entry.sizeBytes())) {

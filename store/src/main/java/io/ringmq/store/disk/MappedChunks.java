@@ -1,0 +1,128 @@
+package io.ringmq.store.disk;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The read-only mappings of one file, from which {@link DiskFile#cached} copies. A page fault that waits for the disk would hold up
+ * every safepoint of the JVM, and could report a bad sector only as a signal. A range is therefore used only if the kernel has just
+ * confirmed that it is in the page cache. Thread-safe.
+ */
+final class MappedChunks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MappedChunks.class);
+
+    /** The process maps at most 1 GiB, which bounds its page tables and what counts towards its resident size. */
+    static final int MAX_CHUNKS = 128;
+
+    /** The chunks of all files, oldest first. Guarded by itself. */
+    private static final SequencedSet<Chunk> ALL = new LinkedHashSet<>();
+
+    private final Map<Long, Chunk> chunks = new ConcurrentHashMap<>();
+
+    /** See {@link DiskFile#cached}. The range may lie in two chunks, and a read that crosses from one to the other is not served. */
+    DiskFile.@Nullable CachedRange cached(FileChannel file, long from, long to) {
+        long next = from - from % DiskFile.CACHED_CHUNK_BYTES + DiskFile.CACHED_CHUNK_BYTES;
+        DiskFile.CachedRange first = inChunk(file, from, to);
+        DiskFile.CachedRange second = first == null || to <= next ? null : inChunk(file, next, to);
+        return first == null || second == null
+                ? first
+                : (dst, position) -> (position < next ? first : second).copy(dst, position);
+    }
+
+    private DiskFile.@Nullable CachedRange inChunk(FileChannel file, long from, long to) {
+        long start = from - from % DiskFile.CACHED_CHUNK_BYTES;
+        try {
+            Chunk known = chunks.get(start);
+            Chunk chunk = known == null ? map(file, start) : known;
+            return chunk == null ? null : chunk.cached(from, to);
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("reading without a mapping", e);
+            return null;
+        }
+    }
+
+    private @Nullable Chunk map(FileChannel file, long start) throws IOException {
+        Chunk chunk = mapIfAbsent(file, start);
+        Chunk oldest;
+        synchronized (ALL) {
+            oldest = ALL.size() > MAX_CHUNKS ? ALL.removeFirst() : null;
+        }
+        if (oldest != null) {
+            oldest.unmap();
+        }
+        return chunk;
+    }
+
+    /** Mapping beyond the end would extend the file, so a truncation holds this lock too. */
+    private synchronized @Nullable Chunk mapIfAbsent(FileChannel file, long start) throws IOException {
+        long bytes = Math.min(DiskFile.CACHED_CHUNK_BYTES, file.size() - start);
+        if (bytes > 0 && !chunks.containsKey(start)) {
+            Arena arena = Arena.ofShared();
+            Chunk chunk = new Chunk(start, arena, file.map(FileChannel.MapMode.READ_ONLY, start, bytes, arena));
+            chunks.put(start, chunk);
+            synchronized (ALL) {
+                ALL.add(chunk);
+            }
+        }
+        return chunks.get(start);
+    }
+
+    /** Ends all mappings, which would keep the blocks of a deleted file. */
+    synchronized void unmapAll() {
+        chunks.values().forEach(Chunk::unmap);
+    }
+
+    private final class Chunk {
+
+        private final long start;
+        private final Arena arena;
+        private final MemorySegment memory;
+        private final ByteBuffer bytes;
+
+        Chunk(long start, Arena arena, MemorySegment memory) {
+            this.start = start;
+            this.arena = arena;
+            this.memory = memory;
+            bytes = memory.asByteBuffer();
+        }
+
+        DiskFile.@Nullable CachedRange cached(long from, long end) {
+            long to = Math.min(end, start + memory.byteSize());
+            return from < to && memory.asSlice(from - start, to - from).isLoaded()
+                    ? (dst, position) -> position >= from && position + dst.remaining() <= to && copy(dst, position)
+                    : null;
+        }
+
+        private boolean copy(ByteBuffer dst, long position) {
+            try {
+                dst.put(dst.position(), bytes, (int) (position - start), dst.remaining());
+            } catch (IllegalStateException | InternalError e) {
+                // The chunk was unmapped, or a page has left the cache since the check and could not be read again.
+                LOG.debug("reading without a mapping", e);
+                return false;
+            }
+            dst.position(dst.limit());
+            return true;
+        }
+
+        void unmap() {
+            if (chunks.remove(start, this)) {
+                synchronized (ALL) {
+                    ALL.remove(this);
+                }
+                arena.close();
+            }
+        }
+    }
+}
