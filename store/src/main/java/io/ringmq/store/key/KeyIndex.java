@@ -52,10 +52,8 @@ public final class KeyIndex {
 
     private int entryKeys;
 
-    /** The keys in slots. This field and the next two are guarded by this object's monitor. */
+    /** The keys in slots. This field and the next are guarded by this object's monitor. */
     private KeyRun recent = new KeyRun();
-    /** The most recently coalesced keys, which readers may not find in the store yet. */
-    private KeyRun lastCoalesced = new KeyRun();
 
     private int slots;
 
@@ -122,7 +120,6 @@ public final class KeyIndex {
     private synchronized void write(StateBatch batch, KeyRun slot) {
         if (recent.size() >= coalesceThreshold || !recent.canExtendTo(slot)) {
             records.coalesce(batch, recent);
-            lastCoalesced = recent;
             recent = new KeyRun();
             slots = 0;
         }
@@ -135,7 +132,6 @@ public final class KeyIndex {
         KeyMatches found = new KeyMatches(query.max());
         synchronized (this) {
             recent.find(query, found);
-            lastCoalesced.find(query, found);
         }
         records.find(query, found);
         return found.positions();

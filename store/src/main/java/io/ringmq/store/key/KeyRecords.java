@@ -7,12 +7,14 @@ import io.ringmq.store.state.StateEntry;
 import io.ringmq.store.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a {@link KeyIndex} that are grouped by hash. Each holds a {@link KeyRun}. Keys are first <em>coalesced</em> by the
@@ -42,6 +44,7 @@ final class KeyRecords {
     static final int MAX_STEP_BYTES = 256 << 10;
 
     private final StateStore store;
+    private final RecentRecords recent;
 
     /** The GiBs that may have records. */
     private final NavigableSet<Long> gibs = new ConcurrentSkipListSet<>();
@@ -66,14 +69,19 @@ final class KeyRecords {
             gibs.add((long) (prefix & ~MERGED));
             last = store.floor(Family.KEY_INDEX, prefix(prefix), 0);
         }
+        recent = new RecentRecords(store.floor(Family.KEY_INDEX, prefix(MERGED), 0) == null ? 0 : Long.MAX_VALUE);
     }
 
     void coalesce(StateBatch batch, KeyRun keys) {
+        List<byte @Nullable []> records = new ArrayList<>(Collections.nCopies(FIRST_BYTES, null));
         keys.forEachPrefix(Byte.SIZE, part -> {
             long gib = part.base() >> GIB_SHIFT;
             gibs.add(gib);
-            batch.put(Family.KEY_INDEX, coalescedKey(gib, part.prefix(Byte.SIZE), part.base()), part.encode());
+            byte[] record = part.encode();
+            records.set(part.prefix(Byte.SIZE), record);
+            batch.put(Family.KEY_INDEX, coalescedKey(gib, part.prefix(Byte.SIZE), part.base()), record);
         });
+        recent.add(keys, records);
         unmergedRuns.incrementAndGet();
     }
 
@@ -81,10 +89,11 @@ final class KeyRecords {
     void find(KeyQuery query, KeyMatches found) {
         int first = KeyRun.prefix(query.hash(), Byte.SIZE);
         int bucket = KeyRun.prefix(query.hash(), BUCKET_BITS);
+        long coalescedTo = recent.find(query, found);
         long coalescedFrom = mergedTo;
         for (long gib : gibs.headSet(query.beforeOffset() >> GIB_SHIFT, true).descendingSet()) {
-            if (gib >= coalescedFrom >> GIB_SHIFT) {
-                find(coalescedKey(gib, first, coalescedFrom), coalescedKey(gib, first, Long.MAX_VALUE), query, found);
+            if (coalescedFrom < coalescedTo && gib >= coalescedFrom >> GIB_SHIFT) {
+                find(coalescedKey(gib, first, coalescedFrom), coalescedKey(gib, first, coalescedTo), query, found);
             }
             find(mergedKey(gib, bucket, 0), mergedKey(gib, bucket, Long.MAX_VALUE), query, found);
         }
@@ -186,6 +195,7 @@ final class KeyRecords {
 
     /** See {@link KeyIndex#trim(long)}. */
     void trim(long physicalOffset) {
+        recent.dropBefore(physicalOffset);
         long keptGib = firstBase(physicalOffset) >> GIB_SHIFT;
         if (gibs.lower(keptGib) == null) {
             return;
@@ -205,6 +215,7 @@ final class KeyRecords {
 
     /** See {@link KeyIndex#trim(long, long, LongPredicate)}. */
     void trim(long fromOffset, long toOffset, LongPredicate isKept) {
+        recent.dropBefore(toOffset);
         long firstBase = firstBase(fromOffset);
         for (long gib : gibs.tailSet(firstBase >> GIB_SHIFT, true)) {
             if (gib << GIB_SHIFT >= toOffset) {

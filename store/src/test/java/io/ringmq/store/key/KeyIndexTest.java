@@ -178,6 +178,20 @@ class KeyIndexTest {
         check(new Random(7));
     }
 
+    @Test
+    void theNewestRunsAreSearchedInMemory() {
+        index = KeyIndex.load(store);
+        int entries = RecentRecords.MAX_BYTES / 13 / 1_000;
+        for (int entry = 0; entry < entries / 2; entry++) {
+            entry(IntStream.range(entry * 1_000, entry * 1_000 + 1_000).toArray());
+        }
+        assertEquals(0, bytesToFind(7));
+        for (int entry = entries / 2; entry < entries; entry++) {
+            entry(IntStream.range(entry * 1_000, entry * 1_000 + 1_000).toArray());
+        }
+        assertTrue(bytesToFind(7) > 0, "the oldest runs have left the memory");
+    }
+
     private long bytesToFind(int key) {
         long before = BytesRead.total();
         assertEquals(1, find(key, 0, Long.MAX_VALUE, Long.MAX_VALUE, 32).size());
