@@ -259,6 +259,7 @@ public final class RocksStateStore implements StateStore {
     }
 
     private void write(RocksBatch changes) {
+        changes.held.drain();
         guard.requireIntact();
         call("write", () -> {
             rocks.db().write(writeOptions, changes.batch);
@@ -442,16 +443,25 @@ public final class RocksStateStore implements StateStore {
     private final class RocksBatch implements StateBatch {
 
         private final WriteBatch batch = new WriteBatch();
+        private final LastWrites held = new LastWrites(this::change);
         private final List<StateCompactor.DeletedRange> largeDeletions = new ArrayList<>(0);
 
         @Override
         public void put(Family family, byte[] key, byte[] value) {
-            add(() -> batch.put(rocks.handleForWrite(family), key, value));
+            held.change(family, key, value);
         }
 
         @Override
         public void delete(Family family, byte[] key) {
-            add(() -> batch.delete(rocks.handleForWrite(family), key));
+            held.change(family, key, null);
+        }
+
+        private void change(Family family, byte[] key, byte @Nullable [] value) {
+            if (value == null) {
+                add(() -> batch.delete(rocks.handleForWrite(family), key));
+            } else {
+                add(() -> batch.put(rocks.handleForWrite(family), key, value));
+            }
         }
 
         @Override
@@ -461,6 +471,7 @@ public final class RocksStateStore implements StateStore {
                 throw new IllegalStateException("only a range with an upper bound can be deleted, not " + range);
             }
             if (!range.isEmpty()) {
+                held.drain();
                 add(() -> batch.deleteRange(rocks.handleForWrite(family), range.from(), to));
                 if (family == Family.ROWS || family == Family.ROW_KEYS) {
                     largeDeletions.add(new StateCompactor.DeletedRange(family, range));

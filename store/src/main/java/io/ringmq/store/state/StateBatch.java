@@ -2,7 +2,7 @@ package io.ringmq.store.state;
 
 /**
  * A batch of changes that a store applies atomically, in the order in which they were added, so a later change of a key
- * wins. Not thread-safe. A batch belongs to the store that created it, and the caller must close it after the write.
+ * wins. The caller must not change an array that it has passed. Not thread-safe. A batch belongs to the store that created it, and the caller must close it after the write.
  */
 public interface StateBatch extends AutoCloseable {
 

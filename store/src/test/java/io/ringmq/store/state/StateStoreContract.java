@@ -93,6 +93,21 @@ abstract class StateStoreContract {
     }
 
     @Test
+    void theLastChangeOfALargeBatchWins() {
+        try (StateBatch batch = store().newBatch()) {
+            for (int round = 0; round < 100; round++) {
+                for (int key = 0; key < 100; key++) {
+                    batch.put(Family.OFFSETS, key(key), key(round));
+                }
+                batch.delete(Family.OFFSETS, key(round));
+            }
+            store().write(batch, 1);
+        }
+        assertEquals(99, firstBytes(KeyRange.all(), Direction.ASCENDING, 200).size());
+        assertArrayEquals(key(99), store().get(Family.OFFSETS, key(0)));
+    }
+
+    @Test
     void scansRangesInBothDirections() {
         put(1, key(0), key(1), key(1, 0), key(1, 255), key(2), key(200), key(255), key(255, 1));
         assertEquals(List.of(0, 1, 1, 1), firstBytes(KeyRange.all(), Direction.ASCENDING, 4));
