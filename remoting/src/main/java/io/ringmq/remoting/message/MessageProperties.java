@@ -2,6 +2,7 @@ package io.ringmq.remoting.message;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +26,16 @@ public final class MessageProperties {
 
     /** Returns the entries in order. If a name occurs more than once, the last value wins. */
     public static Map<String, String> parse(String encoded) {
+        return parse(encoded, any -> true);
+    }
+
+    /** Like {@link #parse(String)}, but returns only the entries whose first character passes a test. */
+    public static Map<String, String> parse(String encoded, IntPredicate initial) {
         Map<String, String> properties = new LinkedHashMap<>();
         int start = 0;
         while (start < encoded.length()) {
             int end = entryEnd(encoded, start);
-            int separator = nameEnd(encoded, start, end);
+            int separator = initial.test(encoded.charAt(start)) ? nameEnd(encoded, start, end) : start;
             if (separator > start && separator < end - 1) {
                 properties.put(encoded.substring(start, separator), encoded.substring(separator + 1, end));
             }

@@ -35,10 +35,10 @@ final class Parser {
     /**
      * Parses a boolean expression into a tree.
      *
-     * @throws InvalidExpressionException if the text is not a valid boolean expression
+     * @throws InvalidExpressionException if the tokens are not a valid boolean expression
      */
-    static Expression parse(String text) {
-        Parser parser = new Parser(Lexer.tokens(text));
+    static Expression parse(List<Token> tokens) {
+        Parser parser = new Parser(tokens);
         Expression expression = truth(parser.or());
         parser.expect(Token.Kind.END, "AND, OR or the end");
         return expression;

@@ -1,6 +1,7 @@
 package io.ringmq.broker.filter;
 
-import java.util.Map;
+import io.ringmq.remoting.message.MessageProperties;
+import java.util.List;
 
 /**
  * A filter on message properties, in the subset of SQL92 that RocketMQ documents: {@code =}, {@code <>}, the four
@@ -28,8 +29,15 @@ public final class SqlExpression {
 
     private final Expression root;
 
-    private SqlExpression(Expression root) {
-        this.root = root;
+    /** A bit for the first character of each name in the expression, modulo 64. */
+    private final long initials;
+
+    private SqlExpression(List<Token> tokens) {
+        root = Parser.parse(tokens);
+        initials = tokens.stream()
+                .filter(token -> token.kind() == Token.Kind.NAME)
+                .mapToLong(name -> 1L << name.text().charAt(0))
+                .reduce(0, (a, b) -> a | b);
     }
 
     /**
@@ -42,12 +50,13 @@ public final class SqlExpression {
             throw new InvalidExpressionException(
                     "the expression has " + text.length() + " characters, at most " + MAX_CHARS + " are allowed");
         }
-        return new SqlExpression(Parser.parse(text));
+        return new SqlExpression(Lexer.tokens(text));
     }
 
-    /** Returns whether a message with these properties matches. */
-    public boolean matches(Map<String, String> properties) {
-        return Boolean.TRUE.equals(root.evaluate(properties));
+    /** Returns whether a message with this property string matches. Most properties that the expression does not name are skipped. */
+    public boolean matches(String properties) {
+        return Boolean.TRUE.equals(
+                root.evaluate(MessageProperties.parse(properties, initial -> (initials & (1L << initial)) != 0)));
     }
 
     /**

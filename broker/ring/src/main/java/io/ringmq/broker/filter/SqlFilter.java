@@ -1,7 +1,6 @@
 package io.ringmq.broker.filter;
 
 import io.ringmq.remoting.message.MessageLayout;
-import io.ringmq.remoting.message.MessageProperties;
 import java.nio.ByteBuffer;
 
 /** A filter that selects messages by their properties. */
@@ -18,6 +17,6 @@ public record SqlFilter(SqlExpression expression) implements MessageFilter {
 
     @Override
     public boolean matches(ByteBuffer messages, int position) {
-        return expression.matches(MessageProperties.parse(MessageLayout.properties(messages, position)));
+        return expression.matches(MessageLayout.properties(messages, position));
     }
 }

@@ -23,7 +23,7 @@ public record PullLimits(
     public record ResponseLimits(int maxMessages, int maxBytes) {}
 
     public static PullLimits defaults() {
-        return new PullLimits(1024, 1 << 20, 1024, 25_000, new ResponseLimits(32, 1 << 20), 1L << 30);
+        return new PullLimits(1024, 1 << 20, 4096, 25_000, new ResponseLimits(32, 1 << 20), 1L << 30);
     }
 
     /**

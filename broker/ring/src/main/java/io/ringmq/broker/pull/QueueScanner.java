@@ -184,6 +184,7 @@ final class QueueScanner {
         /** The bytes of the chosen messages, if the filter had to read them. */
         private final List<ByteBuffer> read = new ArrayList<>();
 
+        private ByteBuffer chunk = ByteBuffer.allocate(0);
         private long nextOffset;
         private long scannedTo = -1;
         private int scanned;
@@ -244,18 +245,29 @@ final class QueueScanner {
         }
 
         private void addMatching(List<QueueEntry> entries) {
-            ByteBuffer messages = stored.read(entries);
+            ByteBuffer messages = stored.read(entries, chunkBuffer(entries)).slice();
             int position = 0;
             for (QueueEntry entry : entries) {
                 if (full) {
                     return;
                 }
                 if (filter.mayMatch(entry.tagHash()) && filter.matches(messages, position) && choose(entry)) {
-                    read.add(messages.slice(position, entry.sizeBytes()));
+                    read.add(copyOf(messages, position, entry.sizeBytes()));
                 }
                 advanceUnlessFull(entry);
                 position += entry.sizeBytes();
             }
+        }
+
+        /** Returns an empty buffer for a chunk. The chunks of a scan share it. */
+        private ByteBuffer chunkBuffer(List<QueueEntry> entries) {
+            int size = StoredMessages.bufferSizeFor(entries);
+            chunk = chunk.capacity() < size ? ByteBuffer.allocate(size + Math.min(size, MAX_CHUNK_BYTES) / 8) : chunk;
+            return chunk.clear();
+        }
+
+        private static ByteBuffer copyOf(ByteBuffer messages, int position, int sizeBytes) {
+            return ByteBuffer.allocate(sizeBytes).put(0, messages, position, sizeBytes);
         }
 
         /** Adds a message to the response. Returns false if it does not fit. */
@@ -283,7 +295,7 @@ final class QueueScanner {
             if (!filter.readsMessages()) {
                 return null;
             }
-            if (read.size() == 1 && bytes > MAX_CHUNK_BYTES) {
+            if (read.size() == 1) {
                 return read.get(0);
             }
             ByteBuffer body = ByteBuffer.allocate(bytes);

@@ -3,6 +3,7 @@ package io.ringmq.broker.filter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
+import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.protocol.CommandException;
 import io.ringmq.store.simulation.DamagedInputs;
 import io.ringmq.store.simulation.Decoder;
@@ -47,9 +48,9 @@ class FiltersFuzzTest {
 
     private static void evaluate(String text) {
         SqlExpression expression = SqlExpression.parse(text);
-        boolean matches = expression.matches(PROPERTIES);
+        boolean matches = expression.matches(MessageProperties.encode(PROPERTIES));
         // The printed form may be refused as too deeply nested or too long.
-        if (SqlExpression.parse(expression.toString()).matches(PROPERTIES) != matches) {
+        if (SqlExpression.parse(expression.toString()).matches(MessageProperties.encode(PROPERTIES)) != matches) {
             throw new AssertionError(expression + " matches other messages than " + text);
         }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.remoting.message.MessageProperties;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +220,6 @@ class SqlExpressionTest {
     }
 
     private static boolean matches(String expression) {
-        return SqlExpression.parse(expression).matches(ORDER);
+        return SqlExpression.parse(expression).matches(MessageProperties.encode(ORDER));
     }
 }

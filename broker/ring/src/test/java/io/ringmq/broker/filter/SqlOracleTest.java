@@ -3,6 +3,7 @@ package io.ringmq.broker.filter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.remoting.message.MessageProperties;
 import java.util.Map;
 import java.util.Random;
 import org.apache.rocketmq.filter.expression.BooleanExpression;
@@ -56,9 +57,9 @@ class SqlOracleTest {
         int matched = 0;
         for (int i = 0; i < MESSAGES; i++) {
             Map<String, String> properties = expressions.properties();
-            boolean matches = ours.matches(properties);
+            boolean matches = ours.matches(MessageProperties.encode(properties));
             assertEquals(matches(reference, properties), matches, text + " on " + properties);
-            assertEquals(matches, again.matches(properties), text + " printed as " + ours);
+            assertEquals(matches, again.matches(MessageProperties.encode(properties)), text + " printed as " + ours);
             matched += matches ? 1 : 0;
         }
         return matched;
