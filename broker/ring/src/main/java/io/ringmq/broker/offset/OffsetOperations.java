@@ -113,10 +113,25 @@ public final class OffsetOperations {
      * it sees every message acknowledged before it.
      */
     void search(Call call, Search search, Outcome<Long> outcome) {
-        if (search.position() != Position.MAX) {
+        if (search.position() == Position.MAX) {
+            proposals.read(outcome, () -> find(search));
+        } else if (search.position() == Position.MIN || !proposals.isLeader()) {
             readOnWorker(call, outcome, () -> find(search));
         } else {
-            proposals.read(outcome, () -> find(search));
+            workers.resume(
+                    call,
+                    () -> ColdReadException.runOrRepeat(() -> searchByTime(call, search, outcome), outcome::failed));
+        }
+    }
+
+    /** Searches on the leader. Further messages cannot change a result that already has a later message, so it needs no read barrier. */
+    private void searchByTime(Call call, Search search, Outcome<Long> outcome) {
+        long last = view.maxOffset(search.topic(), search.queueId()) - 1;
+        long found = last > 0 ? find(search) : last;
+        if (found < last) {
+            outcome.done(found);
+        } else {
+            readOnWorker(call, outcome, () -> find(search));
         }
     }
 

@@ -9,6 +9,7 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.LeaderAddress;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.header.GroupHeaders.UnregisterClientHeader;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.BoundaryType;
@@ -233,6 +234,20 @@ class OffsetHandlersTest {
         assertOffset(0, search(startMs + 1, BoundaryType.UPPER));
         ring.handle(RequestCode.GET_MAX_OFFSET, new QueueOffsetHeader("nowhere", 0, true))
                 .response(ResponseCode.TOPIC_NOT_EXIST);
+    }
+
+    @Test
+    void aDeposedLeaderAnswersOnlyTheSearchesThatNoLaterMessageCanChange() {
+        long startMs = ring.timer.millis();
+        for (int i = 0; i < 3; i++) {
+            ring.send("t", "a", "");
+            ring.timer.advance(1_000);
+        }
+        ((SoloRaftGroup) ring.group()).depose();
+        assertOffset(1, search(startMs + 1, BoundaryType.LOWER));
+        assertOffset(1, search(startMs + 1_001, BoundaryType.UPPER));
+        search(startMs + 2_001, BoundaryType.LOWER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        search(startMs + 2_001, BoundaryType.UPPER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     private Reply bound(int code) {
