@@ -7,6 +7,9 @@ import io.ringmq.broker.pop.PopCommand.Ack;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.traffic.ConsumerActivity;
+import io.ringmq.store.record.ProposedRecord;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Acknowledges popped messages, on the leader. Never blocks. */
@@ -55,9 +58,13 @@ final class Acknowledgements {
     }
 
     private void propose(Call call, List<Ack> acks, Outcome<Done> outcome) {
-        List<Summary> summaries = acks.stream().map(Summary::of).toList();
-        proposals.propose(
-                call, acks.stream().map(Ack::toRecord).toList(), outcome.from(results -> applied(summaries, results)));
+        List<Summary> summaries = new ArrayList<>(acks.size());
+        List<ProposedRecord> records = new ArrayList<>(acks.size());
+        for (Ack ack : acks) {
+            summaries.add(Summary.of(ack));
+            records.add(ack.toRecord());
+        }
+        proposals.propose(call, records, outcome.from(results -> applied(summaries, results)));
     }
 
     /**
@@ -66,8 +73,7 @@ final class Acknowledgements {
      */
     private record Summary(GroupQueue queue, boolean inOrder, int count, long highestOffset) {
         static Summary of(Ack ack) {
-            long highest =
-                    ack.offsets().stream().mapToLong(Long::longValue).max().orElse(Long.MIN_VALUE);
+            long highest = ack.offsets().isEmpty() ? Long.MIN_VALUE : Collections.max(ack.offsets());
             return new Summary(ack.batch().queue(), ack.inOrder(), ack.offsets().size(), highest);
         }
     }

@@ -163,7 +163,11 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
 
     /** Returns the number of messages in flight. */
     int inFlightCount() {
-        return (int) messages.stream().filter(message -> !message.acknowledged).count();
+        int count = 0;
+        for (Message message : messages) {
+            count += message.acknowledged ? 0 : 1;
+        }
+        return count;
     }
 
     /** Returns the number of earlier deliveries of each message, in order. */
@@ -188,13 +192,21 @@ public record OrderedBatch(String attemptId, long popTimeMs, long startMs, List<
 
     /** Returns how many of these messages are in the batch, whether acknowledged or not. */
     int count(List<Long> offsets) {
-        return (int) offsets.stream().filter(offset -> find(offset) != null).count();
+        int count = 0;
+        for (long offset : offsets) {
+            count += find(offset) == null ? 0 : 1;
+        }
+        return count;
     }
 
     OrderedBatch acknowledging(List<Long> offsets) {
-        return with(messages.stream()
-                .map(message -> offsets.contains(message.offset) ? message.acknowledge() : message)
-                .toList());
+        Message[] changed = messages.toArray(new Message[0]);
+        for (long offset : offsets) {
+            for (int i = 0; i < changed.length; i++) {
+                changed[i] = changed[i].offset == offset ? changed[i].acknowledge() : changed[i];
+            }
+        }
+        return with(List.of(changed));
     }
 
     boolean isInFlight(long offset) {

@@ -142,7 +142,7 @@ public final class Proposals implements Proposer {
 
     /** Like {@link #requireDiskSpace}, for what a consumer must store before it can go on, which may use half of the reserved space. */
     public void requireReserve() {
-        if (!gate.hasReserve()) {
+        if (!hasDiskSpace() && !gate.hasReserve()) {
             requireDiskSpace();
         }
     }

@@ -20,6 +20,7 @@ import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DeliveryRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryRecords.class);
+    private static final Pattern QUEUE_ID = Pattern.compile("[0-9]{1,9}");
 
     private final RingView queues;
     private final StoredMessages stored;
@@ -101,7 +103,7 @@ final class DeliveryRecords {
     List<ProposedRecord> ofDelayed(RowReservations.Location location, WireMessage message) {
         String topic = MessageProperties.find(message.properties(), PropertyNames.REAL_TOPIC);
         String queue = MessageProperties.find(message.properties(), PropertyNames.REAL_QID);
-        if (topic == null || queue == null || !queue.matches("[0-9]{1,9}")) {
+        if (topic == null || queue == null || !QUEUE_ID.matcher(queue).matches()) {
             LOG.warn("the delayed message at {} has no valid destination and is skipped", message.physicalOffset());
             return List.of();
         }

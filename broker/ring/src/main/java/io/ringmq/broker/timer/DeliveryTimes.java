@@ -7,6 +7,7 @@ import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import java.time.Clock;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * delivered immediately.
  */
 public final class DeliveryTimes {
+
+    private static final Pattern NUMBER = Pattern.compile("[+]?[0-9]{1,15}");
     /** The common prefix of all properties that this class reads, except the delay level. */
     public static final String PREFIX = "TIMER_";
 
@@ -137,7 +140,7 @@ public final class DeliveryTimes {
     static long delayMs(String properties) {
         String seconds = MessageProperties.find(properties, PropertyNames.TIMER_DELAY_SEC);
         String text = seconds == null ? MessageProperties.find(properties, PropertyNames.TIMER_DELAY_MS) : seconds;
-        if (text == null || !text.matches("[+]?[0-9]{1,15}")) {
+        if (text == null || !NUMBER.matcher(text).matches()) {
             return -1;
         }
         return Long.parseLong(text) * (seconds == null ? 1 : MS_PER_SECOND);
