@@ -25,6 +25,9 @@ public final class PackFile implements AutoCloseable {
     static final int MESSAGE_ENTRY_BYTES = Long.BYTES + Integer.BYTES;
     static final int TRAILER_BYTES = 3 * Integer.BYTES + Long.BYTES;
 
+    /** A search reads this many entries of the directory at once, which costs about as much as reading two one by one. */
+    private static final int SCANNED_ENTRIES = 512;
+
     /** More than a block of the largest message. */
     private static final int MAX_BLOCK_BYTES = 32 << 20;
 
@@ -119,21 +122,27 @@ public final class PackFile implements AutoCloseable {
 
     private int blockOf(long physicalOffset) throws IOException {
         int low = 0;
-        int high = messages - 1;
-        while (low <= high) {
+        int high = messages;
+        while (high - low > SCANNED_ENTRIES) {
             int middle = (low + high) >>> 1;
-            ByteBuffer entry = read(messagesAt() + (long) MESSAGE_ENTRY_BYTES * middle, MESSAGE_ENTRY_BYTES);
-            long found = entry.getLong();
-            if (found == physicalOffset) {
-                return entry.getInt();
-            }
-            if (found < physicalOffset) {
-                low = middle + 1;
+            if (messageEntries(middle, middle + 1).getLong() <= physicalOffset) {
+                low = middle;
             } else {
-                high = middle - 1;
+                high = middle;
+            }
+        }
+        for (ByteBuffer entries = messageEntries(low, high); entries.hasRemaining(); ) {
+            long found = entries.getLong();
+            int number = entries.getInt();
+            if (found == physicalOffset) {
+                return number;
             }
         }
         return -1;
+    }
+
+    private ByteBuffer messageEntries(int from, int to) throws IOException {
+        return read(messagesAt() + (long) MESSAGE_ENTRY_BYTES * from, MESSAGE_ENTRY_BYTES * (to - from));
     }
 
     private ByteBuffer blockEntry(int number) throws IOException {
