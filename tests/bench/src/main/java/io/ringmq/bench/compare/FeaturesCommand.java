@@ -59,7 +59,7 @@ public final class FeaturesCommand implements Callable<Integer> {
     @Mixin
     private MeasureOptions options = new MeasureOptions();
 
-    private final FeatureTable table = new FeatureTable();
+    private final List<Result> passed = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
 
     @Override
@@ -73,7 +73,7 @@ public final class FeaturesCommand implements Callable<Integer> {
         compare(recorder, workloads.stream().filter(Workload::needsBacklog).toList());
         // What a row has stored would fill the disk, and would keep a system busy during the next rows.
         workloads.stream().filter(row -> !row.needsBacklog()).forEach(row -> compare(recorder, List.of(row)));
-        System.out.println("\n" + table.text());
+        System.out.println("\n" + new FeatureTable(passed).text());
         failures.forEach(System.out::println);
         return failures.isEmpty() ? 0 : 1;
     }
@@ -110,11 +110,11 @@ public final class FeaturesCommand implements Callable<Integer> {
             rounds = LARGE_ROUNDS;
         }
         List<Result> measured = comparison.compare(
-                row, new PairedComparison.Plans(plan, plan), rounds, row.needsBacklog() ? "backlog=" + backlog : "");
+                row, new PairedComparison.Plans(plan, plan), rounds, "backlog=" + (row.needsBacklog() ? backlog : 0));
         if (measured.stream().anyMatch(FeaturesCommand::hasFailed)) {
             failures.add("FAILED " + row.title() + ": a window had errors, or no messages");
         } else {
-            table.add(row.title(), measured);
+            passed.addAll(measured);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringmq.bench.compare;
 
+import io.ringmq.bench.report.FeatureTable;
 import io.ringmq.bench.report.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +48,9 @@ final class PairedComparison {
         all.put("workload", workload.label());
         if (!axis.isEmpty()) {
             all.put("axis", axis);
+        }
+        if (workload.isFeature()) {
+            all.put(FeatureTable.WORK, workload.title());
         }
         Sides sides = new Sides(all, plans.a().sizeBytes());
         try {

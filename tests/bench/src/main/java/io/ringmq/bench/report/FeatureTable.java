@@ -1,51 +1,123 @@
 package io.ringmq.bench.report;
 
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The result of {@code scripts/bench features}: a row for each kind of work, and the geometric mean of their ratios. */
+/** The results of {@code scripts/bench features}: a table for each case, with the newest run of each kind of work. */
 public final class FeatureTable {
-    private final MarkdownTable table = new MarkdownTable();
-    private final List<Double> rates = new ArrayList<>();
-    private final List<Double> processorTimes = new ArrayList<>();
+    /** The label with the title of a row, which only the results of features have. */
+    public static final String WORK = "work";
 
-    /** Adds the row of a comparison that has at least two pairs, none of them without messages. */
-    public void add(String work, List<Result> measured) {
-        List<Result> pairs =
-                measured.stream().filter(result -> result.type().equals("pair")).toList();
-        Interval rate = Interval.of(pairs, Metric.MESSAGES_PER_SECOND).orElseThrow();
-        double processorTime =
-                Interval.of(pairs, Metric.BROKER_CPU_US).orElseThrow().mean();
-        rates.add(rate.mean());
-        processorTimes.add(processorTime);
-        MarkdownTable.Row row = table.row()
-                .cell("work", work)
-                .cell("rate, " + Interval.HEADING, rate.text())
-                .cell("broker CPU", Numbers.ratio(processorTime));
-        for (Metric metric : List.of(
-                Metric.MESSAGES_PER_SECOND, Metric.P50_US, Metric.P99_US, Metric.BROKER_CPU_US, Metric.CLIENT_CORES)) {
-            row.cell(metric.heading(), median(measured, "a", metric) + " : " + median(measured, "b", metric));
-        }
+    private static final List<Metric> BOTH_SIDES =
+            List.of(Metric.MESSAGES_PER_SECOND, Metric.P50_US, Metric.P99_US, Metric.BROKER_CPU_US);
+
+    private final Results results;
+
+    /** Leaves out the results of other commands. */
+    public FeatureTable(List<Result> all) {
+        results = new Results(
+                all.stream().filter(result -> !result.label(WORK).isEmpty()).toList());
     }
 
-    private static String median(List<Result> measured, String side, Metric metric) {
-        return metric.format(Spread.of(measured.stream()
-                        .filter(result -> result.label("side").equals(side))
-                        .map(window -> window.value(metric.field()).orElse(0))
-                        .toList())
-                .median());
-    }
-
-    /** Returns the table in Markdown, with the means below it. */
+    /** Returns the tables in Markdown, each with its means below it; the empty string if there are none. */
     public String text() {
-        return rates.isEmpty()
-                ? ""
-                : table.text() + "\nGeometric mean of " + rates.size() + " rows: " + geometricMean(rates)
-                        + " the rate, at " + geometricMean(processorTimes) + " the brokers' CPU time.";
+        return cases().entrySet().stream()
+                .map(each -> "### " + each.getKey() + "\n\n" + table(each.getValue()) + "\n" + means(each.getValue()))
+                .collect(Collectors.joining("\n"));
     }
 
-    private static String geometricMean(List<Double> ratios) {
-        return Numbers.ratio(
-                Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()));
+    /** Returns the rows of all tables. */
+    List<Comparison> comparisons() {
+        return cases().values().stream().flatMap(List::stream).toList();
+    }
+
+    private Map<String, List<Comparison>> cases() {
+        List<String> order = results.all().stream()
+                .map(result -> result.label("workload"))
+                .distinct()
+                .toList();
+        return results.groups(result -> result.label(Result.SETUP)).stream()
+                .flatMap(setup -> Comparison.newest(setup).stream())
+                .filter(FeatureTable::hasPassed)
+                .sorted(Comparator.comparing(row -> order.indexOf(row.key().workload())))
+                .collect(Collectors.groupingBy(FeatureTable::title, TreeMap::new, Collectors.toList()));
+    }
+
+    /** A row that was cut short, or had errors, must not be shown as a result. */
+    private static boolean hasPassed(Comparison row) {
+        return ratio(row, Metric.MESSAGES_PER_SECOND) > 0
+                && row.sides().stream()
+                        .map(side -> side.spreads().get(Metric.ERRORS))
+                        .allMatch(errors -> errors == null || errors.max() == 0);
+    }
+
+    private static String title(Comparison row) {
+        return Stream.of(
+                        row.a().name() + " : " + row.b().name(),
+                        row.key().axis(),
+                        "flush " + row.key().flush(),
+                        row.pairs().first().label(Result.SETUP))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
+    }
+
+    private String table(List<Comparison> rows) {
+        return MarkdownTable.of(rows, (row, cells) -> {
+                    cells.cell(WORK, row.pairs().first().label(WORK))
+                            .cell("rate, " + Interval.HEADING, row.pairs().interval(Metric.MESSAGES_PER_SECOND))
+                            .cell("broker CPU", Numbers.ratio(ratio(row, Metric.BROKER_CPU_US)));
+                    BOTH_SIDES.forEach(metric ->
+                            cells.cell(metric.heading(), both(row, side -> metric.format(median(side, metric)))));
+                    cells.cell("client's share of CPU", both(row, FeatureTable::clientShare))
+                            .cell("steady", steady(row, "a") + " : " + steady(row, "b"))
+                            .cell("run", row.run());
+                })
+                .text();
+    }
+
+    private static String both(Comparison row, Function<Comparison.Side, String> text) {
+        return text.apply(row.a()) + " : " + text.apply(row.b());
+    }
+
+    private static double median(Comparison.Side side, Metric metric) {
+        Spread spread = side.spreads().get(metric);
+        return spread == null ? 0 : spread.median();
+    }
+
+    private static String clientShare(Comparison.Side side) {
+        double client = median(side, Metric.CLIENT_CORES);
+        double all = client + median(side, Metric.BROKER_CORES);
+        return all == 0 ? "-" : String.format(Locale.ROOT, "%.0f %%", 100 * client / all);
+    }
+
+    private String steady(Comparison row, String side) {
+        Results warmups = results.ofType("warmup")
+                .with("run", row.run())
+                .with("workload", row.key().workload())
+                .with("side", side);
+        return warmups.all().isEmpty() ? "no" : warmups.last().label("steady");
+    }
+
+    /** Returns 0 if there are too few pairs. */
+    private static double ratio(Comparison row, Metric metric) {
+        return Interval.of(row.pairs().all(), metric).map(Interval::mean).orElse(0.0);
+    }
+
+    private static String means(List<Comparison> rows) {
+        return "Geometric mean of " + rows.size() + " rows: " + geometricMean(rows, Metric.MESSAGES_PER_SECOND)
+                + " the rate, at " + geometricMean(rows, Metric.BROKER_CPU_US) + " the brokers' CPU time.\n";
+    }
+
+    private static String geometricMean(List<Comparison> rows, Metric metric) {
+        return Numbers.ratio(Math.exp(rows.stream()
+                .mapToDouble(row -> Math.log(ratio(row, metric)))
+                .average()
+                .orElseThrow()));
     }
 }

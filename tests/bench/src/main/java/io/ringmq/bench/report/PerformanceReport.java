@@ -3,6 +3,7 @@ package io.ringmq.bench.report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +18,10 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
     private static final String PLOTS = "plots";
     private static final String NOTHING = "Not measured yet.";
 
-    static PerformanceReport of(List<Result> measured) {
+    static PerformanceReport of(List<Result> recorded) {
+        FeatureTable features = new FeatureTable(recorded);
+        List<Result> measured =
+                new Results(recorded).with(FeatureTable.WORK, "").all();
         Results results = new Results(measured).with(Result.SETUP, "");
         List<Comparison> all = Comparison.newest(results);
         List<Comparison> cold = all.stream()
@@ -35,6 +39,7 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
         ResultSections plain = new ResultSections(measured);
         sections.put("cold", ComparisonSections.byWindow(cold));
         sections.put("comparisons", ComparisonSections.byWorkload(peers));
+        sections.put("features", features.text());
         String secured = securedSection(new Results(measured).with(Result.SETUP, Result.SECURE));
         if (!secured.isEmpty()) {
             sections.put("secure", "## With TLS and access control, on loopback\n\n" + secured);
@@ -46,14 +51,20 @@ record PerformanceReport(Map<String, String> sections, Map<String, String> plots
         sections.put("floor", ComparisonSections.floor(peers, results));
         sections.put("jmh", plain.jmh());
         sections.put("warmups", plain.warmups());
-        sections.put("systems", plain.systems());
-        sections.put(
-                "runs",
-                plain.runs(Stream.of("", Result.SECURE, Result.DEPLOYED)
-                        .flatMap(setup -> Comparison.newest(new Results(measured).with(Result.SETUP, setup)).stream())
-                        .toList()));
+        Set<String> runs = plain.runsBehind(shownComparisons(measured, features));
+        sections.put("systems", plain.systems(runs));
+        sections.put("runs", plain.runs(runs));
         sections.replaceAll((name, text) -> text.isEmpty() ? NOTHING : text);
         return new PerformanceReport(sections, plots);
+    }
+
+    private static List<Comparison> shownComparisons(List<Result> measured, FeatureTable features) {
+        return Stream.concat(
+                        new Results(measured)
+                                .groups(result -> result.label(Result.SETUP)).stream()
+                                        .flatMap(setup -> Comparison.newest(setup).stream()),
+                        features.comparisons().stream())
+                .toList();
     }
 
     /** Returns the part of the report that a document has markers for, or the whole report if it has none. */

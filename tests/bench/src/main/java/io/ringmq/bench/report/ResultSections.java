@@ -1,11 +1,11 @@
 package io.ringmq.bench.report;
 
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Tables of plain results, for the report and for the commands that measure. Each is the empty string without results. */
@@ -155,18 +155,27 @@ public final class ResultSections {
                 .text();
     }
 
-    /** Versions and flags of each system and flush mode, as it was started last. */
-    String systems() {
-        Map<String, Result> last = new TreeMap<>();
-        results.ofType("system")
-                .all()
-                .forEach(r -> last.put(
-                        (r.label("system") + ", flush " + r.label("flush") + " " + r.label(Result.SETUP)).strip(), r));
+    /** Versions and flags of the systems in some runs. Runs share a row only if all of these were the same. */
+    String systems(Set<String> runs) {
+        List<Result> started = results.ofType("system").all().stream()
+                .filter(system -> runs.contains(system.label("run")))
+                .sorted(Comparator.comparing(ResultSections::systemName))
+                .toList();
         return MarkdownTable.of(
-                        last.entrySet(),
-                        (system, row) -> row.cell("system", system.getKey())
-                                .cell("versions and flags", facts(system.getValue())))
+                        new Results(started).groups(system -> List.of(systemName(system), facts(system))),
+                        (same, row) -> row.cell("system", systemName(same.first()))
+                                .cell(
+                                        "runs",
+                                        same.all().stream()
+                                                .map(system -> system.label("run"))
+                                                .distinct()
+                                                .collect(Collectors.joining(", ")))
+                                .cell("versions and flags", facts(same.first())))
                 .text();
+    }
+
+    private static String systemName(Result system) {
+        return (system.label("system") + ", flush " + system.label("flush") + " " + system.label(Result.SETUP)).strip();
     }
 
     private static String facts(Result system) {
@@ -176,13 +185,18 @@ public final class ResultSections {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Date, machine and command of the runs behind some comparisons, the systems measured alone and the raw limits. */
-    String runs(List<Comparison> comparisons) {
+    /** Returns the runs behind some comparisons, the systems measured alone and the raw limits. */
+    Set<String> runsBehind(List<Comparison> comparisons) {
         Set<String> shown = new HashSet<>();
         comparisons.forEach(comparison -> shown.add(comparison.run()));
         windowsAlone().all().forEach(window -> shown.add(window.label("run")));
         results.ofType(OldDataSection.TYPE).ofNewestRun().all().forEach(phase -> shown.add(phase.label("run")));
         results.ofType("raw").all().forEach(limit -> shown.add(limit.label("run")));
+        return shown;
+    }
+
+    /** Date, machine and command of some runs. */
+    String runs(Set<String> shown) {
         List<Result> runs = results.ofType("run").all().stream()
                 .filter(run -> shown.contains(run.label("run")))
                 .toList();

@@ -185,6 +185,60 @@ class PerformanceReportTest {
         assertTrue(comparisons().contains("**4.50x**"), comparisons());
     }
 
+    @Test
+    void aNewRunDoesNotLendItsBuildToOlderRuns() {
+        for (List<String> run : List.of(
+                List.of("r0", "kafka", "0.1"),
+                List.of("r1", "kafka", "0.2"),
+                List.of("r2", "nats", "0.2"),
+                List.of("r3", "etcd", "0.4"))) {
+            pair(run.get(0), run.get(1), 0, 2);
+            results.add(new Result(
+                    "system",
+                    Map.of("run", run.get(0), "system", "ringmq", "flush", "async", "version", run.get(2)),
+                    Map.of()));
+        }
+
+        assertEquals("""
+                | system | runs | versions and flags |
+                | --- | --- | --- |
+                | ringmq, flush async | r1, r2 | version: 0.2 |
+                | ringmq, flush async | r3 | version: 0.4 |
+                """, PerformanceReport.of(results).sections().get("systems"));
+    }
+
+    @Test
+    void featuresHaveATableForEachCaseWithTheNewestRunOfEachRow() {
+        feature("r1", "pull", "backlog=10", 1);
+        feature("r1", "pop", "backlog=10", 8);
+        feature("r2", "pull", "backlog=10", 2);
+        feature("r3", "pull", "backlog=100", 3);
+        Map<String, String> sections = PerformanceReport.of(results).sections();
+        String features = sections.getOrDefault("features", "");
+
+        assertTrue(
+                features.contains("| title of pull | **2.00x** (2.00x to 2.00x) | 0.50x | 200 : 100 | 1.00 : 1.00"
+                        + " | 4.00 : 4.00 | 7.0 : 7.0 | 25 % : 25 % | no : no | r2 |\n| title of pop |"),
+                features);
+        assertTrue(features.contains("Geometric mean of 2 rows: 4.00x the rate, at 0.50x"), features);
+        assertTrue(features.contains("### ringmq (sdk) : rocketmq (rocketmq), backlog=100, flush async"), features);
+        assertEquals("Not measured yet.", sections.get("scale"));
+    }
+
+    private void feature(String run, String workload, String axis, double ratio) {
+        Map<String, String> labels = labels(run, "rocketmq", workload);
+        labels.put("axis", axis);
+        labels.put(FeatureTable.WORK, "title of " + workload);
+        Result pair = new Result("pair", labels, Map.of("messagesPerSecond", ratio, "brokerCpuUsPerMessage", 0.5));
+        results.addAll(List.of(pair, pair));
+        for (String side : List.of("a", "b")) {
+            Map<String, Double> values = new LinkedHashMap<>(Map.of("p50Us", 1000.0, "p99Us", 4000.0));
+            values.putAll(Map.of("brokerCpuUsPerMessage", 7.0, "brokerCores", 1.5, "clientCores", 0.5));
+            values.put("messagesPerSecond", side.equals("a") ? 100 * ratio : 100);
+            results.add(new Result("window", labels, values).withLabel("side", side));
+        }
+    }
+
     private static String render(Path document) throws IOException {
         Path stored = PAGE.resolveSibling("performance.jsonl");
         assertEquals(0, new CommandLine(new ReportCommand()).execute("--results=" + stored, "--document=" + document));
