@@ -45,7 +45,7 @@ public final class FeatureTable {
         return results.groups(result -> result.label(Result.SETUP)).stream()
                 .flatMap(setup -> Comparison.newest(setup).stream())
                 .filter(FeatureTable::hasPassed)
-                .sorted(Comparator.comparing(row -> order.indexOf(row.key().workload())))
+                .sorted(Comparator.comparingInt(row -> order.indexOf(row.key().workload())))
                 .collect(Collectors.groupingBy(FeatureTable::title, TreeMap::new, Collectors.toList()));
     }
 
