@@ -6,6 +6,7 @@ ensure_peers() {
   local named=" ${*//[,=]/ } "
   case "$named" in
     *" --b "* | *" --help "*) ;;
+    *" features "*" grpc "*) named+="rocketmq-proxy" ;;
     *" features "*) named+="rocketmq-controller" ;;
     *" compare-all "*) named+="kafka rocketmq-dledger nats" ;;
   esac

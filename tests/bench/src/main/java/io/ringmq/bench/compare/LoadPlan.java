@@ -40,6 +40,12 @@ record LoadPlan(int queues, int sizeBytes, int warmupSeconds, int seconds, Map<S
         return new LoadPlan(queues, bytes, warmupSeconds, seconds, more);
     }
 
+    /** Returns the value of an option that the workload has. */
+    String option(Workload workload, String name) {
+        List<String> words = workload.arguments();
+        return more.getOrDefault(name, words.get(words.indexOf("--" + name) + 1));
+    }
+
     /** Returns a copy with other window lengths. */
     LoadPlan withWindowLengths(int newWarmupSeconds, int newSeconds) {
         return new LoadPlan(queues, sizeBytes, newWarmupSeconds, newSeconds, more);

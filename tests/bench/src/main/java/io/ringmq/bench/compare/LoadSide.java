@@ -24,35 +24,24 @@ final class LoadSide extends SystemSide {
 
     /** Creates a topic on a running system, fills it if the workload reads a backlog, and starts the load generator. */
     static LoadSide open(SystemUnderTest contestant, Workload workload, LoadPlan plan) {
-        String topic = workload.needsBacklog()
-                ? backlog(contestant, workload, plan)
-                : contestant.newTopic(workload, plan.queues());
+        String topic = contestant.newTopic(workload, plan.queues());
         if (workload == Workload.DRAIN) {
-            fill(contestant, fillArguments(contestant, plan, topic, "fill", workload));
+            fill(
+                    contestant,
+                    plan.once()
+                            .arguments(
+                                    contestant.client(),
+                                    contestant.system().address(),
+                                    topic,
+                                    "fill",
+                                    workload.arguments()));
         }
-        return new LoadSide(contestant, WindowedLoad.start(contestant, workload, plan, topic), topic);
+        return new LoadSide(contestant, WindowedLoad.start(contestant, workload, plan, topic, contestant::load), topic);
     }
 
     /** The other side of a comparison on one system: another topic, under the same load generator. */
     LoadSide beside(SystemUnderTest other, Workload workload, LoadPlan plan) {
         return new LoadSide(other, load, other.newTopic(workload, plan.queues()));
-    }
-
-    /** Returns the topic with the backlog of this plan, which is filled at its first use. */
-    private static String backlog(SystemUnderTest contestant, Workload workload, LoadPlan plan) {
-        return contestant
-                .backlogs()
-                .computeIfAbsent(fillArguments(contestant, plan, "", "backlog", Workload.PULL), same -> {
-                    String topic = contestant.newTopic(workload, plan.queues());
-                    fill(contestant, fillArguments(contestant, plan, topic, "backlog", Workload.PULL));
-                    return topic;
-                });
-    }
-
-    private static List<String> fillArguments(
-            SystemUnderTest contestant, LoadPlan plan, String topic, String program, Workload reader) {
-        return plan.once()
-                .arguments(contestant.client(), contestant.system().address(), topic, program, reader.arguments());
     }
 
     private static void fill(SystemUnderTest contestant, List<String> arguments) {

@@ -2,6 +2,7 @@ package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.FeatureTable;
 import io.ringmq.bench.report.Result;
+import io.ringmq.bench.system.BenchSystem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +53,7 @@ final class PairedComparison {
         if (workload.isFeature()) {
             all.put(FeatureTable.WORK, workload.title());
         }
-        Sides sides = new Sides(all, plans.a().sizeBytes());
+        Sides sides = new Sides(all, plans.a().sizedFor(workload).sizeBytes());
         try {
             warmUpAndPause(sides.add(open(a, workload, plans.a())), "a", rounds, all);
             warmUpAndPause(sides.add(openBeside(sides.both.get(0), workload, plans.b())), "b", rounds, all);
@@ -136,7 +137,7 @@ final class PairedComparison {
 
     /** Leaves the side running. */
     private static Side open(SystemUnderTest contestant, Workload workload, LoadPlan plan) {
-        contestant.system().resume();
+        contestant.system().resume(workload.isFeature() ? FeatureSide.SETTLING : BenchSystem.STEADY);
         try {
             return SystemSide.start(contestant, workload, plan);
         } catch (RuntimeException e) {

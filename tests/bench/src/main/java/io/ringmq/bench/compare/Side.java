@@ -21,6 +21,11 @@ interface Side extends AutoCloseable {
      */
     Map<String, Double> measure();
 
+    /** Measures one window of a warm-up, which may be shorter. */
+    default Map<String, Double> measureForWarmUp() {
+        return measure();
+    }
+
     /**
      * Measures one window in which this side and another take turns of less than a second.
      *

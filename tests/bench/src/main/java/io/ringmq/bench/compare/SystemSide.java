@@ -15,7 +15,10 @@ abstract class SystemSide implements Side {
         return switch (workload) {
             case IDLE -> IdleSide.open(contestant, plan);
             case W6 -> new GapSide(contestant, plan);
-            default -> LoadSide.open(contestant, workload, plan);
+            default ->
+                workload.isFeature()
+                        ? FeatureSide.open(contestant, workload, plan)
+                        : LoadSide.open(contestant, workload, plan);
         };
     }
 

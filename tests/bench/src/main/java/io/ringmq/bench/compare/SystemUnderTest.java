@@ -2,6 +2,7 @@ package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.Result;
 import io.ringmq.bench.system.BenchSystem;
+import io.ringmq.bench.system.BrokerGroup;
 import io.ringmq.bench.zone.ZoneNetwork;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Distribution;
@@ -10,7 +11,6 @@ import io.ringmq.cluster.process.EventProcess;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param label the label of the kind of system
  * @param setup its environment
  * @param topics the number of topics created so far, each of which gets a new name
- * @param backlogs the topics that have been filled for features, by the arguments of their fill
+ * @param features what the rows of features share
  */
 record SystemUnderTest(
         BenchSystem system,
@@ -32,7 +32,7 @@ record SystemUnderTest(
         LoadClientKind client,
         Setup setup,
         AtomicInteger topics,
-        Map<List<String>, String> backlogs)
+        FeatureStage features)
         implements AutoCloseable {
 
     /**
@@ -49,15 +49,19 @@ record SystemUnderTest(
         Clock clock() {
             return await.clock();
         }
+
+        long freeBytes() {
+            return dir.toFile().getUsableSpace();
+        }
     }
 
     static SystemUnderTest of(BenchSystem system, String label, LoadClientKind client, Setup setup) {
-        return new SystemUnderTest(system, label, client, setup, new AtomicInteger(), new HashMap<>());
+        return new SystemUnderTest(system, label, client, setup, new AtomicInteger(), new FeatureStage());
     }
 
     /** Returns another view of the same system, which shares the topic counter. */
     SystemUnderTest beside(BenchSystem view, LoadClientKind other) {
-        return new SystemUnderTest(view, label, other, setup, topics, backlogs);
+        return new SystemUnderTest(view, label, other, setup, topics, new FeatureStage());
     }
 
     /** Returns whether both use the same system and client, so that one load generator can serve both. */
@@ -90,9 +94,19 @@ record SystemUnderTest(
         return new Result("system", labels, Map.of());
     }
 
+    /** Returns the brokers of a system that speaks RocketMQ's protocol. */
+    BrokerGroup brokers() {
+        return system.brokerGroup()
+                .orElseThrow(() -> new IllegalArgumentException("features are for RingMQ and RocketMQ, not " + label));
+    }
+
+    String newTopicName(String prefix) {
+        return prefix + "-" + topics.incrementAndGet();
+    }
+
     /** Creates an empty topic. */
     String newTopic(Workload workload, int queues) {
-        String topic = workload.label() + "-" + topics.incrementAndGet();
+        String topic = newTopicName(workload.label());
         if (workload.needsTable()) {
             system.createTable(topic);
         } else {
@@ -103,17 +117,29 @@ record SystemUnderTest(
 
     /** Starts a load generator against this system. */
     EventProcess load(List<String> arguments, Consumer<Event> listener) {
+        return startGenerator(client, withAccess(arguments), listener);
+    }
+
+    /** Adds the arguments with which a load generator reaches this system. */
+    List<String> withAccess(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(system.accessArguments());
         if (setup.zones() != null) {
             all.addAll(setup.zones().loadArguments());
         }
-        return LoadGenerator.start(setup.distribution(), client, setup.dir().resolve(label + "-client"), all, listener);
+        return all;
+    }
+
+    /** Starts a load generator around any client, with exactly these arguments. */
+    EventProcess startGenerator(LoadClientKind library, List<String> arguments, Consumer<Event> listener) {
+        return LoadGenerator.start(
+                setup.distribution(), library, setup.dir().resolve(label + "-client"), arguments, listener);
     }
 
     /** Stops the system and deletes its data. */
     @Override
     public void close() {
+        features.close();
         system.close();
         if (setup.zones() != null) {
             setup.zones().close();

@@ -52,7 +52,7 @@ record WarmUp(Duration limit, Clock clock) {
 
     private static Steadiness.Window window(Side side, List<Long> pids) {
         CompilerTime before = CompilerTime.now(pids);
-        double rate = side.measure().getOrDefault(Metric.MESSAGES_PER_SECOND.field(), 0.0);
+        double rate = side.measureForWarmUp().getOrDefault(Metric.MESSAGES_PER_SECOND.field(), 0.0);
         double share = CompilerTime.now(pids).shareSince(before);
         System.out.printf(
                 Locale.ROOT,

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A load generator that lives through all windows, so that its code is warm in each. Not thread-safe. */
@@ -33,14 +35,23 @@ final class WindowedLoad implements AutoCloseable {
         this.load = load;
     }
 
-    /** Starts a load generator against a running system, and waits until it is ready. */
-    static WindowedLoad start(SystemUnderTest contestant, Workload workload, LoadPlan plan, String topic) {
+    /**
+     * Starts a load against a running system, and waits until it is ready.
+     *
+     * @param generator starts it with arguments and a listener
+     */
+    static WindowedLoad start(
+            SystemUnderTest contestant,
+            Workload workload,
+            LoadPlan plan,
+            String topic,
+            BiFunction<List<String>, Consumer<Event>, EventProcess> generator) {
         List<String> arguments = new ArrayList<>(
                 plan.arguments(contestant.client(), contestant.system().address(), topic, workload));
         arguments.add("--pause-on-stdin");
         WindowWatch watch = new WindowWatch(
                 contestant.system().brokerPids(), contestant.setup().zones(), plan.sizeBytes());
-        WindowedLoad load = new WindowedLoad(contestant, plan, watch, contestant.load(arguments, watch::onEvent));
+        WindowedLoad load = new WindowedLoad(contestant, plan, watch, generator.apply(arguments, watch::onEvent));
         load.awaitReady();
         return load;
     }
@@ -69,17 +80,18 @@ final class WindowedLoad implements AutoCloseable {
         return List.of(WindowMetrics.ofTurns(end, "A"), WindowMetrics.ofTurns(end, "B"));
     }
 
-    private Window run(String topics) {
+    /** Runs one window, with the words that follow the load generator's {@code go}. */
+    Window run(String words) {
         awaitReady();
         windows++;
-        load.tell("go " + topics);
+        load.tell(("go " + words).strip());
         Duration within = WINDOW_SLACK.plusSeconds((long) plan.warmupSeconds() + plan.seconds());
         load.until("the end of a window", within, contestant.await(), () -> watch.ended() >= windows);
         return watch.window(windows - 1);
     }
 
     /** A finished window: the load generator's report, and the metrics derived from it. */
-    private record Window(Event end, Map<String, Double> metrics) {}
+    record Window(Event end, Map<String, Double> metrics) {}
 
     /**
      * Stops or continues the load generator along with its system. A client of a stopped system would connect again and

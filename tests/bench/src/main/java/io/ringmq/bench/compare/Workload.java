@@ -1,10 +1,16 @@
 package io.ringmq.bench.compare;
 
 import io.ringmq.bench.report.Metric;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
-/** A workload, which is the same for every system. It is defined once, in the load generator's terms. */
+/**
+ * A workload, which is the same for every system. It is defined once, in the load generator's terms. Features run in the order of this list,
+ * in which those that leave the most behind come last.
+ */
 public enum Workload {
     W1("one synchronous producer", "sync", "--threads 1"),
     W2("64 synchronous producers", "sync", "--threads 64"),
@@ -25,15 +31,18 @@ public enum Workload {
     PULL("pull of 32 messages", "feature", "--feature PULL --threads 8 --count 200000"),
     ORDERED_POP("ordered pop and acknowledgement", "feature", "--feature ORDERED_POP --threads 8 --count 200000"),
     POP("pop and acknowledgement", "feature", "--feature POP --threads 8 --count 200000"),
+    REDELIVERY("redelivery of retries", "feature", "--feature REDELIVERY --threads 32 --burst 10000 --count 200000"),
     SEND_BACK("send back for a retry", "feature", "--feature SEND_BACK --threads 32 --count 200000"),
-    SEND("plain sends", "feature", "--feature SEND --threads 32"),
     SMALL("100 bytes, asynchronous", "feature", "--feature ASYNC_SEND --bytes 100 --threads 8"),
-    LARGE("bodies of 512 KiB", "feature", "--feature SEND --bytes 524288 --threads 8"),
     KEYS("three keys and ten properties", "feature", "--feature KEYS --threads 32"),
-    TOPICS("400 topics", "feature", "--feature TOPICS --threads 32"),
-    TIMED("timed sends", "feature", "--feature TIMED --threads 32"),
-    DELAYED("delay levels", "feature", "--feature DELAYED --threads 32"),
+    SEND("plain sends", "feature", "--feature SEND --threads 32"),
     REPLY("request and reply", "feature", "--feature REPLY --threads 32"),
+    DELAYED("delay levels", "feature", "--feature DELAYED --threads 32"),
+    TIMER_FIRING("firing of timers", "feature", "--feature TIMER_FIRING --burst 10000"),
+    TIMED("timed sends", "feature", "--feature TIMED --threads 32"),
+    MOVED("pull of a moved backlog", "feature", "--feature PULL --threads 8 --count 200000"),
+    TOPICS("400 topics", "feature", "--feature TOPICS --threads 32 --topics 400"),
+    LARGE("bodies of 512 KiB", "feature", "--feature SEND --bytes 524288 --threads 8"),
     TRANSACTION("transactions", "feature", "--feature TRANSACTION --threads 32"),
     COLD("64 synchronous producers from the start of the brokers, four windows of 30 s", "sync", "--threads 64"),
     IDLE("no load: the CPU of three brokers at rest", "", "");
@@ -86,6 +95,39 @@ public enum Workload {
     /** Returns whether it is a row of {@code scripts/bench features}. */
     boolean isFeature() {
         return program.equals("feature");
+    }
+
+    /**
+     * Returns the rows of a client in the order in which they run.
+     *
+     * @param named the rows to choose; none for all
+     * @throws IllegalArgumentException if the client lacks one of these, or has no rows
+     */
+    static List<Workload> features(LoadClientKind client, List<Workload> named) {
+        List<Workload> all =
+                Arrays.stream(values()).filter(row -> row.isFeatureOf(client)).toList();
+        if (all.isEmpty()) {
+            throw new IllegalArgumentException("name stock, grpc or sdk for --client");
+        }
+        if (!all.containsAll(named)) {
+            throw new IllegalArgumentException("the rows of the client " + client.label() + " are "
+                    + all.stream().map(Workload::label).collect(Collectors.joining(",")));
+        }
+        return all.stream()
+                .filter(row -> named.isEmpty() || named.contains(row))
+                .toList();
+    }
+
+    private boolean isFeatureOf(LoadClientKind client) {
+        return switch (client) {
+            case STOCK -> isFeature();
+            case SDK ->
+                isFeature() && !EnumSet.of(ORDERED_POP, REDELIVERY, SEND_BACK).contains(this);
+            case GRPC ->
+                EnumSet.of(ORDERED_POP, POP, SMALL, KEYS, SEND, TIMER_FIRING, TIMED, TOPICS, LARGE, TRANSACTION)
+                        .contains(this);
+            default -> false;
+        };
     }
 
     /** Returns whether it is a feature that works on the backlog, which all such features share. */

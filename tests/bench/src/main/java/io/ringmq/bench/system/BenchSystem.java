@@ -1,5 +1,6 @@
 package io.ringmq.bench.system;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -8,6 +9,9 @@ import java.util.Map;
  * {@link SystemKind#start}. Not thread-safe.
  */
 public interface BenchSystem extends Replicas, AutoCloseable {
+    /** A system that was stopped may look healthy for a moment, until its nodes notice that time has passed. */
+    Duration STEADY = Duration.ofSeconds(3);
+
     /** Kind and flush mode, such as {@code kafka-async}. */
     String name();
 
@@ -58,12 +62,17 @@ public interface BenchSystem extends Replicas, AutoCloseable {
         return false;
     }
 
+    /** Resumes the system, and waits until it has been healthy for a few seconds. */
+    default void resume() {
+        resume(STEADY);
+    }
+
     /**
-     * Resumes every process (SIGCONT) and waits until the system has been healthy for a few seconds.
+     * Resumes every process (SIGCONT) and waits until the system has been healthy for a time.
      *
      * @throws io.ringmq.cluster.process.AwaitException if that takes longer than two minutes
      */
-    void resume();
+    void resume(Duration steady);
 
     /** Kills every process and deletes the data; configuration and output stay. Idempotent. */
     @Override

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,9 +26,6 @@ final class PeerSystem implements BenchSystem {
     static final List<String> BROKER_JVM_OPTIONS = List.of("-Xms" + HEAP, "-Xmx" + HEAP, "-XX:+UseG1GC");
 
     static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(2);
-
-    /** A system that was stopped may look healthy for a moment, until its nodes notice that time has passed. */
-    static final Duration STEADY = Duration.ofSeconds(3);
 
     static final Duration LEADER_TIMEOUT = Duration.ofMinutes(1);
 
@@ -162,14 +160,19 @@ final class PeerSystem implements BenchSystem {
     }
 
     @Override
+    public Optional<BrokerGroup> brokerGroup() {
+        return peer instanceof RocketMqPeer rocketMq ? Optional.of(rocketMq.brokerGroup(await)) : Optional.empty();
+    }
+
+    @Override
     public void pause() {
         Signal.STOP.send(allPids());
     }
 
     @Override
-    public void resume() {
+    public void resume(Duration steady) {
         Signal.CONT.send(allPids());
-        await.untilSteady("a whole " + name(), HEALTHY_TIMEOUT, STEADY, peer::isHealthy);
+        await.untilSteady("a whole " + name(), HEALTHY_TIMEOUT, steady, peer::isHealthy);
     }
 
     @Override

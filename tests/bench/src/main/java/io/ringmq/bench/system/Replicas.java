@@ -1,6 +1,7 @@
 package io.ringmq.bench.system;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The three replicas of a system, as a failover benchmark uses them. Nodes are numbered 0 to 2. Not thread-safe; calls
@@ -22,6 +23,9 @@ public interface Replicas {
      * @throws io.ringmq.cluster.process.AwaitException if none does within a minute
      */
     int leaderNode(String topic);
+
+    /** Returns the replicas as RocketMQ's tools reach them; empty if they do not speak its protocol. */
+    Optional<BrokerGroup> brokerGroup();
 
     /** Kills a node as {@code kill -9} does. Its data stay. */
     void kill(int node);

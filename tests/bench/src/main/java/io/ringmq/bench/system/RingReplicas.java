@@ -3,6 +3,7 @@ package io.ringmq.bench.system;
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.Await;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The three nodes of a cluster of RingMQ. */
@@ -34,6 +35,12 @@ public sealed class RingReplicas implements Replicas permits RingSystem {
     @Override
     public int leaderNode(String topic) {
         return await.first("a leader of " + name(), PeerSystem.LEADER_TIMEOUT, () -> cluster.leader(RING));
+    }
+
+    @Override
+    public Optional<BrokerGroup> brokerGroup() {
+        return Optional.of(new BrokerGroup(
+                cluster.view(), cluster.spec().namesrvAddress(), cluster.spec().ringName(RING), await));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.ringmq.remoting.transport.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ import java.util.OptionalInt;
 
 /** RingMQ as this repository has built it. */
 public final class RingSystem extends RingReplicas implements BenchSystem {
+    /** As in RocketMQ. */
+    public static final long SEGMENT_BYTES = 1L << 30;
+
     /** Differs from the defaults, so that a cluster of {@code scripts/cluster} can run alongside. */
     private static final int FIRST_BASE_PORT = 20_000;
 
@@ -57,7 +61,7 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
                 .withPorts(FIRST_NAMESRV_PORT, FIRST_BASE_PORT)
                 .withFlush(flush.label())
                 .withHeap(PeerSystem.HEAP)
-                .withBrokerKey("segmentBytes", "1GiB");
+                .withBrokerKey("segmentBytes", Long.toString(SEGMENT_BYTES));
     }
 
     /** Returns the same spec, with TLS and access control if it is secure. */
@@ -185,14 +189,14 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
     }
 
     @Override
-    public void resume() {
+    public void resume(Duration steady) {
         if (shared) {
             return;
         }
         Signal.CONT.send(cluster.processIds());
         paused = false;
         scraper.pause(false);
-        awaitSteady();
+        awaitSteady(steady);
         if (leaderAtPause.isPresent() && !leaderAtPause.equals(cluster.leader(RING))) {
             restoreLeader(leaderAtPause.getAsInt());
         }
@@ -207,7 +211,7 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
             // The last attempt fails with the ring's reason.
             transferTo(node);
         }
-        awaitSteady();
+        awaitSteady(STEADY);
     }
 
     /** A node that led while its disk was slow refuses for a minute. */
@@ -227,8 +231,8 @@ public final class RingSystem extends RingReplicas implements BenchSystem {
         }
     }
 
-    private void awaitSteady() {
-        await.untilSteady("a whole " + name(), PeerSystem.HEALTHY_TIMEOUT, PeerSystem.STEADY, cluster::isHealthy);
+    private void awaitSteady(Duration steady) {
+        await.untilSteady("a whole " + name(), PeerSystem.HEALTHY_TIMEOUT, steady, cluster::isHealthy);
     }
 
     @Override

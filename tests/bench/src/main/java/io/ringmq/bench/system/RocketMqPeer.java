@@ -177,6 +177,10 @@ final class RocketMqPeer implements Peer {
         return view.createTopic(layout.brokerName(), header);
     }
 
+    BrokerGroup brokerGroup(Await await) {
+        return new BrokerGroup(view, layout.namesrvAddress(), layout.brokerName(), await);
+    }
+
     /** Slaves copy topics every ten seconds; one that has not done so could not serve the topic after a failover. */
     @Override
     public boolean hasTopic(String topic, int queues) {

@@ -2,35 +2,41 @@ package io.ringmq.bench.load.feature;
 
 import io.ringmq.bench.load.body.Bodies;
 import io.ringmq.bench.load.client.SendFailedException;
+import io.ringmq.bench.load.feature.FeatureClient.Selection;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageExt;
 
 /**
  * The messages that the reading workloads share. Everything about a message follows from its number, so a reader can check what it gets.
  *
  * @param oneIn a filter passes one message in this many, on average
  */
-record Backlog(long messages, int queues, int oneIn) {
-    static final String RARE_TAG = "tag-0";
-    static final String RARE_SQL = "shop = 0";
+public record Backlog(String topic, long messages, int queues, int oneIn) {
+    static final Selection RARE_TAG = new Selection("tag-0", false);
+    static final Selection RARE_SQL = new Selection("shop = 0", true);
 
-    private static final int FILL_THREADS = 8;
+    /** The number of pulls from which a thread takes the messages that it searches for, or sends back. */
+    private static final int SAMPLED_PULLS = 250;
+
+    private static final int FILL_IN_FLIGHT = 2_000;
 
     static String key(long number) {
         return "order-" + number;
     }
 
     /** Returns the number of a message, which its key and its body must agree on. */
-    static long numberOf(MessageExt message) {
-        long number = ByteBuffer.wrap(message.getBody()).getLong();
-        StockClients.require(
-                key(number).equals(message.getKeys()), () -> "body " + number + " with key " + message.getKeys());
-        return number;
+    static long numberOf(Received message) {
+        Checks.require(key(message.number()).equals(message.keys()), () -> "body and key differ in " + message);
+        return message.number();
+    }
+
+    static byte[] numbered(Bodies.Source bodies, long number) {
+        byte[] body = bodies.next(0);
+        ByteBuffer.wrap(body).putLong(number);
+        return body;
     }
 
     boolean isRare(long number) {
@@ -41,38 +47,35 @@ record Backlog(long messages, int queues, int oneIn) {
         return new SplittableRandom(number).nextInt(oneIn);
     }
 
+    /** Returns the queue of a message, or of a thread. */
+    int queueOf(long number) {
+        return (int) (number % queues);
+    }
+
     LongStream numbersIn(int queueId) {
         return LongStream.iterate(queueId, number -> number < messages, number -> number + queues);
     }
 
-    /** Sends every message once and on its own, with as many in flight for each thread as there are queues. */
-    void fill(StockClients clients, Bodies bodies) throws SendFailedException, InterruptedException {
-        clients.producer().setRetryTimesWhenSendAsyncFailed(0);
-        CompletableFuture<?>[] threads = IntStream.range(0, FILL_THREADS)
-                .mapToObj(thread -> CompletableFuture.runAsync(
-                        () -> fill(clients, bodies.source(thread), thread), task -> new Thread(task).start()))
-                .toArray(CompletableFuture<?>[]::new);
-        StockClients.await(CompletableFuture.allOf(threads));
+    long lengthOf(int queueId) {
+        return Math.ceilDiv(messages - queueId, queues);
     }
 
-    private void fill(StockClients clients, Bodies.Source bodies, int thread) {
-        try {
-            for (long first = (long) thread * queues; first < messages; first += (long) FILL_THREADS * queues) {
-                clients.sendAll(
-                        LongStream.range(first, Math.min(messages, first + queues))
-                                .mapToObj(number -> message(clients.topic(), number, bodies.next(0)))
-                                .toList(),
-                        clients.queues()::get);
-            }
-        } catch (SendFailedException | InterruptedException e) {
-            throw new IllegalStateException("the backlog is incomplete", e);
-        }
+    /** Returns offsets from all over the queue of a thread. */
+    long[] sampledOffsets(int thread) {
+        return new SplittableRandom(thread)
+                .longs(SAMPLED_PULLS, 0, lengthOf(queueOf(thread)))
+                .toArray();
     }
 
-    private Message message(String topic, long number, byte[] body) {
-        ByteBuffer.wrap(body).putLong(number);
-        Message message = new Message(topic, "tag-" + shop(number), key(number), body);
-        message.putUserProperty("shop", Integer.toString(shop(number)));
-        return message;
+    /** Sends every message once and on its own to the empty topic. The client must be able to choose a queue. */
+    public void fill(FeatureClient client, Bodies bodies) throws SendFailedException, InterruptedException {
+        Bodies.Source source = bodies.source(0);
+        Calls.sendAll(client, messages, FILL_IN_FLIGHT, number -> message(number, numbered(source, number)));
+    }
+
+    private Outgoing message(long number, byte[] body) {
+        String shop = Integer.toString(shop(number));
+        return new Outgoing(
+                topic, body, "tag-" + shop, List.of(key(number)), Map.of("shop", shop), 0, 0, queueOf(number));
     }
 }

@@ -1,6 +1,6 @@
 package io.ringmq.bench.load.feature;
 
-/** A kind of work that {@link FeatureLoad} repeats. */
+/** A kind of work of {@link Features}. */
 public enum Feature {
     KEY_QUERY,
     TAG_FILTER,
@@ -9,10 +9,12 @@ public enum Feature {
     PULL,
     POP,
     ORDERED_POP,
+    REDELIVERY,
     SEND_BACK,
     SEND,
     ASYNC_SEND,
     TIMED,
+    TIMER_FIRING,
     DELAYED,
     TRANSACTION,
     KEYS,

@@ -1,125 +1,63 @@
 package io.ringmq.bench.load.feature;
 
 import io.ringmq.bench.load.client.SendFailedException;
+import io.ringmq.bench.load.feature.FeatureClient.Popper;
 import io.ringmq.bench.load.workload.Operation;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.client.consumer.AckCallback;
-import org.apache.rocketmq.client.consumer.AckResult;
-import org.apache.rocketmq.client.consumer.AckStatus;
-import org.apache.rocketmq.client.consumer.PopCallback;
-import org.apache.rocketmq.client.consumer.PopResult;
-import org.apache.rocketmq.common.constant.ConsumeInitMode;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageQueue;
-import org.apache.rocketmq.remoting.protocol.header.AckMessageRequestHeader;
-import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
+import java.util.function.Supplier;
 
-/** Pops batches from one queue and acknowledges each message. At the end of the queue, a new group begins. Not thread-safe. */
-final class Pops implements Operation {
-    private static final long INVISIBLE_MS = 3_600_000;
-
-    private final StockClients clients;
-    private final MessageQueue queue;
-    private final String groupPrefix;
+/**
+ * Pops the backlog, or one of its queues, as the only consumer of a group, and then again with the next group. No offset may be left out or
+ * repeated. Not thread-safe.
+ */
+final class Pops implements Operation, AutoCloseable {
+    private final FeatureClient client;
+    private final Backlog backlog;
+    private final Supplier<String> groups;
+    private final int queueId;
     private final boolean ordered;
-    private final long end;
-    private int pass;
-    private long offset;
+    private final long[] nextOffsets;
+    private Popper popper;
 
-    Pops(Reads reads, int thread, boolean ordered) {
+    /** @param groups returns a group that nobody has used */
+    Pops(Reads reads, Supplier<String> groups, int thread, boolean ordered)
+            throws SendFailedException, InterruptedException {
+        this.groups = groups;
         this.ordered = ordered;
-        clients = reads.clients();
-        queue = reads.queue(thread);
-        groupPrefix = clients.group() + "-" + thread + "-";
-        end = reads.backlog().numbersIn(queue.getQueueId()).count();
+        client = reads.client();
+        backlog = reads.backlog();
+        queueId = backlog.queueOf(thread);
+        nextOffsets = new long[backlog.queues()];
+        popper = client.openPopper(groups.get(), queueId, ordered);
     }
 
     @Override
     public int run() throws SendFailedException, InterruptedException {
-        String group = groupPrefix + pass;
-        List<MessageExt> found =
-                Objects.requireNonNullElse(StockClients.await(pop(group)).getMsgFoundList(), List.of());
-        CompletableFuture<?>[] acknowledgements = new CompletableFuture<?>[found.size()];
-        for (int i = 0; i < found.size(); i++) {
-            MessageExt message = found.get(i);
-            StockClients.require(
-                    message.getQueueOffset() == offset
-                            && Backlog.numberOf(message) % clients.queues().size() == queue.getQueueId(),
-                    () -> message + " instead of offset " + offset);
-            offset++;
-            acknowledgements[i] = acknowledge(group, message);
+        List<Received> found = popper.popAndAcknowledge();
+        for (Received message : found) {
+            int queue = backlog.queueOf(Backlog.numberOf(message));
+            long expected = nextOffsets[queue]++;
+            Checks.require(
+                    message.offset() == expected && (popper.hasAllQueues() || queue == queueId),
+                    () -> message + " instead of offset " + expected);
         }
-        StockClients.await(CompletableFuture.allOf(acknowledgements));
-        if (offset == end) {
-            offset = 0;
-            pass++;
+        if (isAtEnd()) {
+            Arrays.fill(nextOffsets, 0);
+            popper.close();
+            popper = client.openPopper(groups.get(), queueId, ordered);
         }
         return found.size();
     }
 
-    private Popped pop(String group) throws SendFailedException, InterruptedException {
-        PopMessageRequestHeader header = new PopMessageRequestHeader();
-        header.setConsumerGroup(group);
-        header.setTopic(queue.getTopic());
-        header.setQueueId(queue.getQueueId());
-        header.setBrokerName(queue.getBrokerName());
-        header.setMaxMsgNums(Reads.BATCH);
-        header.setInvisibleTime(INVISIBLE_MS);
-        header.setInitMode(ConsumeInitMode.MIN);
-        header.setBornTime(clients.nowMs());
-        header.setOrder(ordered);
-        Popped result = new Popped();
-        return StockClients.call(() -> {
-            clients.api()
-                    .popMessageAsync(queue.getBrokerName(), clients.leader(), header, StockClients.TIMEOUT_MS, result);
-            return result;
-        });
+    private boolean isAtEnd() {
+        return popper.hasAllQueues()
+                ? Arrays.stream(nextOffsets).sum() == backlog.messages()
+                : nextOffsets[queueId] == backlog.lengthOf(queueId);
     }
 
-    private Acknowledged acknowledge(String group, MessageExt message)
-            throws SendFailedException, InterruptedException {
-        AckMessageRequestHeader header = new AckMessageRequestHeader();
-        header.setConsumerGroup(group);
-        header.setTopic(queue.getTopic());
-        header.setQueueId(queue.getQueueId());
-        header.setBrokerName(queue.getBrokerName());
-        header.setOffset(message.getQueueOffset());
-        header.setExtraInfo(message.getProperty(MessageConst.PROPERTY_POP_CK));
-        Acknowledged result = new Acknowledged();
-        return StockClients.call(() -> {
-            clients.api().ackMessageAsync(clients.leader(), StockClients.TIMEOUT_MS, result, header);
-            return result;
-        });
-    }
-
-    private static final class Popped extends CompletableFuture<PopResult> implements PopCallback {
-        @Override
-        public void onSuccess(PopResult result) {
-            complete(result);
-        }
-
-        @Override
-        public void onException(Throwable failure) {
-            completeExceptionally(failure);
-        }
-    }
-
-    private static final class Acknowledged extends CompletableFuture<AckResult> implements AckCallback {
-        @Override
-        public void onSuccess(AckResult result) {
-            if (result.getStatus() == AckStatus.OK) {
-                complete(result);
-            } else {
-                onException(new SendFailedException("an acknowledgement got " + result.getStatus()));
-            }
-        }
-
-        @Override
-        public void onException(Throwable failure) {
-            completeExceptionally(failure);
-        }
+    @Override
+    public void close() {
+        popper.close();
     }
 }

@@ -2,37 +2,42 @@ package io.ringmq.bench.load.feature;
 
 import io.ringmq.bench.load.body.Bodies;
 import io.ringmq.bench.load.client.SendFailedException;
+import io.ringmq.bench.load.feature.FeatureClient.Retry;
 import io.ringmq.bench.load.workload.Operation;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.client.exception.MQBrokerException;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.client.producer.SendResult;
-import org.apache.rocketmq.client.producer.SendStatus;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /** The operations that store messages. Each method makes the operation of one thread, which counts its acknowledged messages. */
 final class Writes {
     /** Two hours, so that nothing becomes due during a run. */
-    static final int DELAY_LEVEL = 18;
+    private static final int DELAY_LEVEL = 18;
 
+    /** Timed messages are due within an hour after this time. RocketMQ's proxy allows a day. */
+    private static final long TIMED_AFTER_MS = Duration.ofHours(12).toMillis();
+
+    private static final long TIMED_WITHIN_MS = Duration.ofHours(1).toMillis();
     private static final int IN_FLIGHT = 256;
     private static final int KEYS = 3;
-    private static final int PROPERTIES = 10;
-    private static final int MAX_RETRIES = 16;
+    private static final List<String> PROPERTIES =
+            IntStream.range(0, 10).mapToObj(i -> "property" + i).toList();
 
-    private final StockClients clients;
+    private final FeatureClient client;
+    private final String topic;
     private final Bodies bodies;
     private final LongAdder acknowledged = new LongAdder();
 
-    Writes(StockClients clients, Bodies bodies) {
-        this.clients = clients;
+    Writes(FeatureClient client, String topic, Bodies bodies) {
+        this.client = client;
+        this.topic = topic;
         this.bodies = bodies;
     }
 
@@ -41,108 +46,83 @@ final class Writes {
     }
 
     Operation plain(int thread) {
-        return sends(thread, message -> clients.producer().send(message));
+        return sends(thread, client::send);
     }
 
     Operation delayed(int thread) {
-        return sends(thread, message -> {
-            message.setDelayTimeLevel(DELAY_LEVEL);
-            return clients.producer().send(message);
-        });
+        return sends(thread, message -> client.send(message.delayedBy(DELAY_LEVEL)));
     }
 
     /** No request counts the pending timers of both systems, but only a timed message gets a handle. */
-    Operation timed(int thread) {
+    Operation timed(int thread, Clock clock) {
         SplittableRandom random = new SplittableRandom(thread);
-        long hourMs = Duration.ofHours(1).toMillis();
         return sends(thread, message -> {
-            message.setDeliverTimeMs(clients.nowMs() + hourMs + random.nextLong(hourMs));
-            SendResult result = clients.producer().send(message);
-            StockClients.require(result.getRecallHandle() != null, () -> "no recall handle in " + result);
-            return result;
+            long dueMs = clock.millis() + TIMED_AFTER_MS + random.nextLong(TIMED_WITHIN_MS);
+            Checks.require(client.send(message.dueAt(dueMs)), () -> "a timed message has no recall handle");
         });
     }
 
     Operation transaction(int thread) {
-        return sends(thread, message -> clients.producer().sendMessageInTransaction(message, null));
+        return sends(thread, client::transact);
     }
 
+    /** No two loads send the same keys. */
     Operation keysAndProperties(int thread) {
-        SplittableRandom random = new SplittableRandom(thread);
+        SplittableRandom random = new SplittableRandom(((long) bodies.session() << Integer.SIZE) + thread);
         return sends(thread, message -> {
-            message.setKeys(random.longs(KEYS).mapToObj(Long::toHexString).toList());
-            for (int i = 0; i < PROPERTIES; i++) {
-                message.putUserProperty("property" + i, Integer.toHexString(random.nextInt()));
-            }
-            return clients.producer().send(message);
+            Map<String, String> properties = HashMap.newHashMap(PROPERTIES.size());
+            PROPERTIES.forEach(name -> properties.put(name, Integer.toHexString(random.nextInt())));
+            client.send(message.described(
+                    random.longs(KEYS).mapToObj(Long::toHexString).toList(), properties));
         });
     }
 
-    Operation toAnyOf(int thread, List<String> topics) {
+    /** Sends to the topics whose names are this load's, a hyphen and a number from 0. */
+    Operation toAnyTopic(int thread, int count) {
+        List<String> topics =
+                IntStream.range(0, count).mapToObj(i -> topic + "-" + i).toList();
         SplittableRandom random = new SplittableRandom(thread);
-        return sends(thread, message -> {
-            message.setTopic(topics.get(random.nextInt(topics.size())));
-            return clients.producer().send(message);
-        });
+        return sends(thread, message -> client.send(Outgoing.of(topics.get(random.nextInt(count)), message.body())));
     }
 
     Operation asynchronous(int thread) {
         Bodies.Source source = bodies.source(thread);
         return () -> {
-            clients.sendAll(
-                    IntStream.range(0, IN_FLIGHT)
-                            .mapToObj(i -> new Message(clients.topic(), source.next(0)))
-                            .toList(),
-                    i -> null);
+            List<CompletableFuture<?>> sends = new ArrayList<>(IN_FLIGHT);
+            for (int i = 0; i < IN_FLIGHT; i++) {
+                sends.add(client.sendAsync(Outgoing.of(topic, source.next(0))));
+            }
+            Calls.awaitAll(sends);
             acknowledged.add(IN_FLIGHT);
             return IN_FLIGHT;
         };
     }
 
-    /** Makes the request directly, because after a failure a consumer silently sends a copy instead. */
-    Operation sendBack(int thread, List<MessageExt> messages) {
+    Operation sendBack(int thread, List<Retry> messages) {
         SplittableRandom random = new SplittableRandom(thread);
-        return () -> StockClients.call(() -> {
-            MessageExt message = messages.get(random.nextInt(messages.size()));
-            clients.api()
-                    .consumerSendMessageBack(
-                            clients.leader(),
-                            message.getBrokerName(),
-                            message,
-                            clients.group(),
-                            DELAY_LEVEL,
-                            StockClients.TIMEOUT_MS,
-                            MAX_RETRIES);
-            acknowledged.increment();
-            return 1;
-        });
-    }
-
-    Operation request(int thread) {
-        Bodies.Source source = bodies.source(thread);
         return () -> {
-            byte[] body = source.next(0);
-            Message reply = StockClients.call(
-                    () -> clients.producer().request(new Message(clients.topic(), body), StockClients.TIMEOUT_MS));
-            StockClients.require(Arrays.equals(body, reply.getBody()), () -> "the reply to another request");
+            messages.get(random.nextInt(messages.size())).sendBack(DELAY_LEVEL);
             acknowledged.increment();
             return 1;
         };
     }
 
+    Operation request(int thread) {
+        return sends(
+                thread,
+                message -> Checks.require(
+                        Arrays.equals(message.body(), client.request(message)), () -> "the reply to another request"));
+    }
+
     @FunctionalInterface
     private interface Send {
-        SendResult run(Message message)
-                throws MQClientException, MQBrokerException, RemotingException, InterruptedException;
+        void run(Outgoing message) throws SendFailedException, InterruptedException;
     }
 
     private Operation sends(int thread, Send send) {
         Bodies.Source source = bodies.source(thread);
         return () -> {
-            SendResult result = StockClients.call(() -> send.run(new Message(clients.topic(), source.next(0))));
-            if (result.getSendStatus() != SendStatus.SEND_OK) {
-                throw new SendFailedException("the broker responded with " + result.getSendStatus());
-            }
+            send.run(Outgoing.of(topic, source.next(0)));
             acknowledged.increment();
             return 1;
         };

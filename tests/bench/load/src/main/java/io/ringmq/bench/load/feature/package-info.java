@@ -1,4 +1,4 @@
-/** The features of RocketMQ's protocol as workloads for its stock client 5.5.0. Each checks its results. */
+/** The features of RocketMQ's protocols as workloads. Their loops and checks are here, and a {@code FeatureClient} makes the calls. */
 @NullMarked
 package io.ringmq.bench.load.feature;
 

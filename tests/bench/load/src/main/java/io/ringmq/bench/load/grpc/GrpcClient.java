@@ -70,7 +70,7 @@ public final class GrpcClient implements LoadClient {
         }
     }
 
-    private ClientConfiguration configuration(boolean defaults) {
+    ClientConfiguration configuration(boolean defaults) {
         ClientConfigurationBuilder builder = ClientConfiguration.newBuilder().setEndpoints(endpoint.address());
         return (defaults ? builder : builder.setRequestTimeout(REQUEST_TIMEOUT)).build();
     }

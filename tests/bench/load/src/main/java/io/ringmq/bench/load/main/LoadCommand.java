@@ -1,10 +1,14 @@
 package io.ringmq.bench.load.main;
 
 import io.ringmq.bench.load.body.Bodies;
+import io.ringmq.bench.load.client.Endpoint;
 import io.ringmq.bench.load.client.LoadClient;
 import io.ringmq.bench.load.client.SendFailedException;
 import io.ringmq.bench.load.client.Tuning.Style;
+import io.ringmq.bench.load.feature.Backlog;
+import io.ringmq.bench.load.feature.FeatureClient;
 import io.ringmq.bench.load.feature.FeatureLoad;
+import io.ringmq.bench.load.feature.Features;
 import io.ringmq.bench.load.measure.Timeline;
 import io.ringmq.bench.load.report.Commands;
 import io.ringmq.bench.load.report.Events;
@@ -64,7 +68,7 @@ final class LoadCommand implements Callable<Integer> {
             case PACED -> paced();
             case STREAM -> stream();
             case READ -> read();
-            case BACKLOG -> FeatureLoad.fill(featureData());
+            case BACKLOG -> fillBacklog();
             case SYNC, ASYNC, BATCH, FLOW, LATENCY, FILL, DRAIN, PUT, GET, FEATURE -> {
                 try (Workload workload = workload()) {
                     Commands stdinCommands = options.pauseOnStdin ? commands : null;
@@ -76,21 +80,35 @@ final class LoadCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Applies the words after {@code go}: topics, or a rate for a flow. */
+    /** Applies the words after {@code go}: topics, a rate for a flow, or a brief window for a feature. */
     private void prepare(Workload workload, List<String> words) {
         if (workload instanceof Flow flow && words.get(0).startsWith("@")) {
             flow.pace(Integer.parseUnsignedInt(words.get(0).substring(1)));
+        } else if (words.equals(List.of("@brief"))) {
+            // A burst has no length.
+            if (workload instanceof FeatureLoad loop) {
+                loop.shortenNextWindow();
+            }
         } else {
             options.turns().next(words);
         }
     }
 
-    private FeatureLoad.Data featureData() {
-        return new FeatureLoad.Data(
-                options.endpoint(),
+    private void fillBacklog() throws SendFailedException, InterruptedException {
+        Features parts = features();
+        try (FeatureClient client = parts.client()) {
+            parts.backlog().fill(client, parts.bodies());
+        }
+    }
+
+    private Features features() throws SendFailedException, InterruptedException {
+        Endpoint endpoint = options.endpoint();
+        return new Features(
+                options.connectForFeatures("load-" + Integer.toHexString(session)),
+                new Backlog(endpoint.topic(), options.count, endpoint.queues(), options.oneIn),
                 new Bodies(session, options.bytes, options.bodies),
-                options.count,
-                options.oneIn,
+                new Features.Shape(options.threads(1), options.topics, options.burst, options.preparedGroups),
+                timeline,
                 Clock.systemUTC());
     }
 
@@ -131,7 +149,7 @@ final class LoadCommand implements Callable<Integer> {
                         timeline,
                         new ClosedLoop.TableUse(
                                 options.threads(1), options.keys, options.workload == WorkloadKind.GET));
-            case FEATURE -> new FeatureLoad(options.feature, featureData(), options.threads(1), phases, timeline);
+            case FEATURE -> features().open(options.feature, phases, client());
             case PACED, STREAM, READ, BACKLOG -> throw new IllegalStateException(options.workload + " has no windows");
         };
     }

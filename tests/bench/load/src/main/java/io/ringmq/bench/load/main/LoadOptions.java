@@ -4,8 +4,10 @@ import io.ringmq.bench.load.body.Bodies;
 import io.ringmq.bench.load.client.Access;
 import io.ringmq.bench.load.client.Endpoint;
 import io.ringmq.bench.load.client.LoadClient;
+import io.ringmq.bench.load.client.SendFailedException;
 import io.ringmq.bench.load.client.Tuning;
 import io.ringmq.bench.load.feature.Feature;
+import io.ringmq.bench.load.feature.FeatureClient;
 import io.ringmq.bench.load.workload.Phases;
 import io.ringmq.bench.load.workload.Turns;
 import io.ringmq.bench.load.zone.ClientLocation;
@@ -61,6 +63,23 @@ final class LoadOptions {
             defaultValue = "100",
             description = "a filter passes one in this many messages of a backlog (${DEFAULT-VALUE})")
     int oneIn;
+
+    @Option(
+            names = "--topics",
+            defaultValue = "400",
+            description = "for the feature TOPICS: the existing topics TOPIC-0, TOPIC-1 and so on (${DEFAULT-VALUE})")
+    int topics;
+
+    @Option(
+            names = "--burst",
+            defaultValue = "10000",
+            description = "messages that become due in a window of TIMER_FIRING or REDELIVERY (${DEFAULT-VALUE})")
+    int burst;
+
+    @Option(
+            names = "--prepared-groups",
+            description = "for the features that pop: use the existing groups TOPIC-FEATURE-0 and so on")
+    int preparedGroups;
 
     @Option(names = "--bytes", defaultValue = "1024", description = "size of a body (${DEFAULT-VALUE})")
     int bytes;
@@ -146,7 +165,8 @@ final class LoadOptions {
             names = "--pause-on-stdin",
             description = {
                 "before each window wait for the line 'go' on standard input, or 'go TOPIC' for another topic,",
-                "or 'go TOPIC TOPIC' for two that take turns, or 'go @RATE' to pace a flow; 'stop' ends it"
+                "or 'go TOPIC TOPIC' for two that take turns, or 'go @RATE' to pace a flow,",
+                "or 'go @brief' for one second of a feature; 'stop' ends it"
             })
     boolean pauseOnStdin;
 
@@ -177,6 +197,10 @@ final class LoadOptions {
         }
         PlacedSockets.install();
         return new ZonedClient(client.connect(endpoint()), places(producersAt), places(consumersAt));
+    }
+
+    FeatureClient connectForFeatures(String group) throws SendFailedException, InterruptedException {
+        return client.connectForFeatures(endpoint(), group);
     }
 
     private static List<ClientLocation> places(Map<String, InetAddress> addresses) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param errors the messages that did not
  * @param firstError the reason of the first error, or null if there is none
  * @param clientCpuUs the processor time of this process
- * @param details the measurements specific to this kind of workload, in microseconds
+ * @param details the measurements specific to this kind of workload; times are in microseconds
  */
 public record WindowResult(
         long messages,
@@ -22,6 +22,11 @@ public record WindowResult(
         Histogram latencyUs,
         long clientCpuUs,
         Map<String, Long> details) {
+
+    /** Returns a copy with other details. */
+    public WindowResult withDetails(Map<String, Long> newDetails) {
+        return new WindowResult(messages, errors, firstError, elapsedUs, latencyUs, clientCpuUs, newDetails);
+    }
 
     /** Returns the values, keyed by their names in reports. */
     public Map<String, Long> numbers() {

@@ -41,6 +41,12 @@ public final class Commands {
         throw new IOException("expected '" + GO + "' or '" + STOP + "' on standard input, got '" + line + "'");
     }
 
+    /** Waits for a line with the arguments of the next load, separated by tabs; empty at the end of the input. */
+    public List<String> awaitArguments() throws IOException {
+        String line = in.readLine();
+        return line == null ? List.of() : List.of(line.split("\t", -1));
+    }
+
     /** Waits for {@code stop}. */
     public void awaitStop() throws IOException {
         if (awaitGo(topic -> {})) {

@@ -65,7 +65,7 @@ public final class RingMqClient implements LoadClient {
         if (tuning.style() != Tuning.Style.DEFAULTS) {
             builder.timeout(SEND_TIMEOUT);
         }
-        secure(builder::tls, builder::credentials);
+        secure(endpoint, builder::tls, builder::credentials);
         return new RingMqSender(builder.build(), endpoint);
     }
 
@@ -80,7 +80,7 @@ public final class RingMqClient implements LoadClient {
     @Override
     public Receiver openReceiver(String group, MessageHandler handler) {
         PushConsumerBuilder builder = PushConsumer.builder();
-        secure(builder::tls, builder::credentials);
+        secure(endpoint, builder::tls, builder::credentials);
         PushConsumer consumer = builder.nameservers(endpoint.address())
                 .group(group)
                 .subscribe(endpoint.topic(), "*")
@@ -96,7 +96,7 @@ public final class RingMqClient implements LoadClient {
     @Override
     public KeyValues openTable() {
         TablesBuilder builder = Tables.builder().nameservers(endpoint.address()).timeout(SEND_TIMEOUT);
-        secure(builder::tls, builder::credentials);
+        secure(endpoint, builder::tls, builder::credentials);
         Tables tables = builder.open();
         Table table = tables.table(endpoint.topic());
         return new KeyValues() {
@@ -125,7 +125,7 @@ public final class RingMqClient implements LoadClient {
         };
     }
 
-    private void secure(Consumer<TlsOptions> tls, Consumer<Credentials> credentials) {
+    static void secure(Endpoint endpoint, Consumer<TlsOptions> tls, Consumer<Credentials> credentials) {
         Path trusted = endpoint.access().trusted();
         if (trusted != null) {
             tls.accept(TlsOptions.trusting(trusted));

@@ -54,10 +54,10 @@ public final class ClosedLoop implements Workload {
                 timeline);
     }
 
-    /** Creates a loop with a thread for each operation. */
-    public static ClosedLoop of(List<Operation> operations, Runnable closeClients, Phases phases, Timeline timeline) {
+    /** Creates a loop with a thread for each operation, whose clients the caller closes. */
+    public static ClosedLoop of(List<Operation> operations, Phases phases, Timeline timeline) {
         return new ClosedLoop(
-                closeClients,
+                () -> {},
                 operations.stream()
                         .map(each -> new OperationLoop(each, timeline))
                         .toList(),

@@ -9,11 +9,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Threads that each run one task, and whose failures are not lost. Used by one thread. */
-final class TaskThreads {
+public final class TaskThreads {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<Void>> running = new ArrayList<>();
 
-    void start(Callable<Void> task) {
+    public void start(Callable<Void> task) {
         running.add(threads.submit(task));
     }
 
@@ -22,7 +22,7 @@ final class TaskThreads {
      *
      * @throws IllegalStateException if one threw something
      */
-    void join() throws InterruptedException {
+    public void join() throws InterruptedException {
         threads.shutdown();
         for (Future<Void> task : running) {
             try {
