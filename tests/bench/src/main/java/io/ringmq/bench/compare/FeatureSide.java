@@ -85,9 +85,10 @@ final class FeatureSide extends SystemSide {
 
     /** A gRPC consumer can choose neither its order nor its start. */
     private static LoadPlan prepareGroups(BrokerGroup brokers, Workload row, String topic, LoadPlan plan) {
-        for (int i = 0; i < PREPARED_GROUPS; i++) {
-            brokers.createGroup(topic + "-" + row.name() + "-" + i, row == Workload.ORDERED_POP, topic, plan.queues());
-        }
+        List<String> groups = IntStream.range(0, PREPARED_GROUPS)
+                .mapToObj(i -> topic + "-" + row.name() + "-" + i)
+                .toList();
+        brokers.createGroups(groups, row == Workload.ORDERED_POP, topic, plan.queues());
         return plan.with("prepared-groups", Integer.toString(PREPARED_GROUPS));
     }
 

@@ -81,7 +81,7 @@ final class FeatureStage implements AutoCloseable {
         Instant start = contestant.await().clock().instant();
         BrokerGroup ring = contestant.brokers();
         // Only messages that a group needs are moved.
-        ring.createGroup(filled.topic() + "-holder", false, filled.topic(), plan.queues());
+        ring.createGroups(List.of(filled.topic() + "-holder"), false, filled.topic(), plan.queues());
         long segmentsEnd = Math.ceilDiv(filled.logEnd(), RingSystem.SEGMENT_BYTES) * RingSystem.SEGMENT_BYTES;
         long lackingBytes = segmentsEnd + LEAST_LOG_BYTES - ring.logEnd();
         if (lackingBytes > 0) {

@@ -113,12 +113,12 @@ public final class FeaturesCommand implements Callable<Integer> {
                     new PairedComparison(a, b, recorder.labels(options.flush()), recorder.andThen(measured::add));
             Instant start = a.setup().clock().instant();
             long freeBytes = a.setup().freeBytes();
-            boolean hasPassed = passes(comparison, rows.remove(), false);
+            boolean hasPassed = passes(recorder, comparison, rows.remove(), false);
             while (hasPassed
                     && !rows.isEmpty()
                     && a.setup().clock().instant().isBefore(start.plus(MAX_CLUSTER_AGE))
                     && a.setup().freeBytes() > freeBytes / 2) {
-                hasPassed = passes(comparison, rows.remove(), true);
+                hasPassed = passes(recorder, comparison, rows.remove(), true);
             }
         }
     }
@@ -132,7 +132,7 @@ public final class FeaturesCommand implements Callable<Integer> {
                 : options.start(SystemKind.ROCKETMQ_CONTROLLER, LoadClientKind.STOCK);
     }
 
-    private boolean passes(PairedComparison comparison, Workload row, boolean isWarm) {
+    private boolean passes(Recorder recorder, PairedComparison comparison, Workload row, boolean isWarm) {
         System.out.println("\n" + row.label() + ": " + row.title());
         String failure;
         try {
@@ -141,9 +141,9 @@ public final class FeaturesCommand implements Callable<Integer> {
             }
             failure = "a window had errors, or no messages";
         } catch (AwaitException e) {
-            failure = e.getMessage();
+            failure = String.valueOf(e.getMessage());
         }
-        measured.removeIf(result -> result.label("workload").equals(row.label()));
+        recorder.andThen(measured::add).accept(FeatureTable.failure(recorder.run(), row.label(), row.title(), failure));
         failures.add("FAILED " + row.title() + ": " + failure);
         System.out.println(failures.getLast());
         return false;

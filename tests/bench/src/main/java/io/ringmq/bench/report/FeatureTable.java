@@ -14,6 +14,8 @@ public final class FeatureTable {
     /** The label with the title of a row, which only the results of features have. */
     public static final String WORK = "work";
 
+    private static final String FAILED = "failed";
+
     private static final List<Metric> BOTH_SIDES =
             List.of(Metric.MESSAGES_PER_SECOND, Metric.P50_US, Metric.P99_US, Metric.BROKER_CPU_US);
 
@@ -23,6 +25,14 @@ public final class FeatureTable {
     public FeatureTable(List<Result> all) {
         results = new Results(
                 all.stream().filter(result -> !result.label(WORK).isEmpty()).toList());
+    }
+
+    /** Returns the line that keeps the earlier windows of a row out of the tables. */
+    public static Result failure(String run, String workload, String work, String reason) {
+        return new Result(FAILED, Map.of("run", run), Map.of())
+                .withLabel("workload", workload)
+                .withLabel(WORK, work)
+                .withLabel("reason", reason);
     }
 
     /** Returns the tables in Markdown, each with its means below it; the empty string if there are none. */
@@ -44,17 +54,20 @@ public final class FeatureTable {
                 .toList();
         return results.groups(result -> result.label(Result.SETUP)).stream()
                 .flatMap(setup -> Comparison.newest(setup).stream())
-                .filter(FeatureTable::hasPassed)
+                .filter(this::hasPassed)
                 .sorted(Comparator.comparingInt(row -> order.indexOf(row.key().workload())))
                 .collect(Collectors.groupingBy(FeatureTable::title, TreeMap::new, Collectors.toList()));
     }
 
-    /** A row that was cut short, or had errors, must not be shown as a result. */
-    private static boolean hasPassed(Comparison row) {
+    private boolean hasPassed(Comparison row) {
         return ratio(row, Metric.MESSAGES_PER_SECOND) > 0
-                && row.sides().stream()
-                        .map(side -> side.spreads().get(Metric.ERRORS))
-                        .allMatch(errors -> errors == null || errors.max() == 0);
+                && about(row, FAILED).all().isEmpty();
+    }
+
+    private Results about(Comparison row, String type) {
+        return results.ofType(type)
+                .with("run", row.run())
+                .with("workload", row.key().workload());
     }
 
     private static String title(Comparison row) {
@@ -97,10 +110,7 @@ public final class FeatureTable {
     }
 
     private String steady(Comparison row, String side) {
-        Results warmups = results.ofType("warmup")
-                .with("run", row.run())
-                .with("workload", row.key().workload())
-                .with("side", side);
+        Results warmups = about(row, "warmup").with("side", side);
         return warmups.all().isEmpty() ? "no" : warmups.last().label("steady");
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *            warmup   the load on one system until it was steady, or the time was over
  *            window   one measured window of one system
  *            pair     the ratios a : b of two windows that followed each other
+ *            failed   a row of features that had a wrong result or an error
  *            old-data a phase of that command
  *            raw      a limit of the machine
  *            jmh      a JMH benchmark

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A ring, or a master of RocketMQ with its slaves, as an operator's tool reaches it. Its methods throw an {@link AwaitException} if the
@@ -44,46 +46,42 @@ public record BrokerGroup(ClusterView view, String namesrvAddress, String name, 
                 topic -> await.until("a route to " + topic, PeerSystem.LEADER_TIMEOUT, () -> view.hasRoute(topic)));
     }
 
-    /** Creates a group that has yet to consume all of a topic. */
-    public void createGroup(String group, boolean ordered, String topic, int queues) {
-        String leader = leader();
+    /** Creates groups that have yet to consume all of a topic. */
+    public void createGroups(List<String> groups, boolean ordered, String topic, int queues) {
+        requireAll(groups.stream()
+                .map(group -> Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of())
+                        .withBody(settings(group, ordered).encode())));
+        requireAll(groups.stream()
+                .flatMap(group -> IntStream.range(0, queues)
+                        .mapToObj(queueId -> new UpdateConsumerOffsetHeader(group, topic, queueId, 0)))
+                .map(start -> Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, start)));
+    }
+
+    private static SubscriptionGroupBody settings(String group, boolean ordered) {
         SubscriptionGroupBody usual = SubscriptionGroupBody.defaults(group);
-        SubscriptionGroupBody settings = new SubscriptionGroupBody(
+        return new SubscriptionGroupBody(
                 group,
-                true,
-                true,
-                true,
+                usual.consumeEnable(),
+                usual.consumeFromMinEnable(),
+                usual.consumeBroadcastEnable(),
                 ordered,
                 usual.retryQueueNums(),
                 usual.retryMaxTimes(),
                 usual.groupRetryPolicy(),
                 usual.brokerId(),
                 usual.whichBrokerWhenConsumeSlowly(),
-                true,
+                usual.notifyConsumerIdsChangedEnable(),
                 usual.groupSysFlag(),
                 usual.consumeTimeoutMinutes(),
-                Map.of());
-        require(
-                leader,
-                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of())
-                        .withBody(settings.encode()));
-        for (int queueId = 0; queueId < queues; queueId++) {
-            require(
-                    leader,
-                    Command.request(
-                            RequestCode.UPDATE_CONSUMER_OFFSET,
-                            new UpdateConsumerOffsetHeader(group, topic, queueId, 0)));
-        }
+                usual.attributes());
     }
 
     /** Returns the number of messages that were ever stored in some queues of some topics. */
     public long stored(List<String> topics, List<Integer> queueIds) {
-        String leader = leader();
-        return topics.stream()
+        Stream<Command> questions = topics.stream()
                 .flatMap(topic -> queueIds.stream().map(id -> Map.of("topic", topic, "queueId", id.toString())))
-                .gather(Gatherers.mapConcurrent(
-                        REQUESTS_IN_FLIGHT,
-                        queue -> require(leader, Command.request(RequestCode.GET_MAX_OFFSET, queue))))
+                .map(queue -> Command.request(RequestCode.GET_MAX_OFFSET, queue));
+        return requireAll(questions).stream()
                 .mapToLong(response ->
                         Long.parseLong(Objects.requireNonNull(response.fields().get("offset"))))
                 .sum();
@@ -120,6 +118,12 @@ public record BrokerGroup(ClusterView view, String namesrvAddress, String name, 
 
     private String leader() {
         return view.leader(name).orElseThrow(() -> new AwaitException(name + " has no leader"));
+    }
+
+    private List<Command> requireAll(Stream<Command> requests) {
+        String leader = leader();
+        return requests.gather(Gatherers.mapConcurrent(REQUESTS_IN_FLIGHT, request -> require(leader, request)))
+                .toList();
     }
 
     private Command require(String address, Command request) {

@@ -225,6 +225,15 @@ class PerformanceReportTest {
         assertEquals("Not measured yet.", sections.get("scale"));
     }
 
+    @Test
+    void aFeatureThatFailedAfterItsWindowsIsLeftOut() {
+        feature("r1", "pull", "backlog=10", 2);
+        feature("r1", "send", "backlog=10", 50);
+        results.add(FeatureTable.failure("r1", "send", "title of send", "messages are missing"));
+
+        assertTrue(new FeatureTable(results).text().contains("Geometric mean of 1 rows: 2.00x"));
+    }
+
     private void feature(String run, String workload, String axis, double ratio) {
         Map<String, String> labels = labels(run, "rocketmq", workload);
         labels.put("axis", axis);
