@@ -38,6 +38,7 @@ public final class LocalPacks {
 
     private final StateStore store;
     private final StateFiles files;
+    private final UnreadBlocks unread = new UnreadBlocks();
 
     /** The packs by their first position. Their ranges do not overlap. */
     private final NavigableMap<Long, LocalPack> packs = new ConcurrentSkipListMap<>();
@@ -138,6 +139,9 @@ public final class LocalPacks {
     public final class Reader implements AutoCloseable {
         private @Nullable PackFile open;
 
+        /** The block in which an earlier reader has stopped. It serves until the first message that it lacks. */
+        private @Nullable ByteBuffer resumed;
+
         private Reader() {}
 
         /**
@@ -146,6 +150,12 @@ public final class LocalPacks {
          * @throws IOException if its pack is damaged or missing
          */
         public @Nullable ByteBuffer message(long position) throws IOException {
+            resumed = resumed == null && open == null ? unread.take(position) : resumed;
+            ByteBuffer next = resumed == null ? null : PackFile.find(resumed, position);
+            if (next != null) {
+                return next;
+            }
+            resumed = null;
             if (open == null
                     || position < open.pack().from()
                     || position >= open.pack().to()) {
@@ -164,7 +174,11 @@ public final class LocalPacks {
             PackFile closing = open;
             open = null;
             if (closing != null) {
+                unread.put(closing.block());
                 closing.close();
+            } else if (resumed != null) {
+                unread.put(resumed);
+                resumed = null;
             }
         }
     }

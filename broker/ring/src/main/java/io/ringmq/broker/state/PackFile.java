@@ -37,7 +37,6 @@ public final class PackFile implements AutoCloseable {
     private final int messages;
     private final long plainBytes;
 
-    /** The block that was read last, positioned after the message that was found last. */
     private ByteBuffer block = ByteBuffer.allocate(0);
 
     private int blockNumber = -1;
@@ -91,7 +90,7 @@ public final class PackFile implements AutoCloseable {
     @Nullable
     ByteBuffer message(long physicalOffset) throws IOException {
         // A reader of a queue usually continues in the same block.
-        ByteBuffer next = findInBlock(physicalOffset);
+        ByteBuffer next = find(block, physicalOffset);
         int number = next == null ? blockOf(physicalOffset) : -1;
         if (number < 0) {
             return next;
@@ -103,15 +102,23 @@ public final class PackFile implements AutoCloseable {
             blockNumber = number;
         }
         block.rewind();
-        ByteBuffer found = findInBlock(physicalOffset);
+        ByteBuffer found = find(block, physicalOffset);
         require(found != null);
         return found;
     }
 
-    private @Nullable ByteBuffer findInBlock(long physicalOffset) throws IOException {
+    /** Returns the block that was read last, positioned after the message that was found last. */
+    ByteBuffer block() {
+        return block;
+    }
+
+    /** Finds a message in the rest of a block, and positions the block after it. */
+    static @Nullable ByteBuffer find(ByteBuffer block, long physicalOffset) throws IOException {
         for (int at = block.position(); at < block.limit(); at += block.getInt(at)) {
             int size = block.getInt(at);
-            require(size > 0 && size <= block.limit() - at);
+            if (size <= 0 || size > block.limit() - at) {
+                throw new IOException("a block of a pack is damaged");
+            }
             if (MessageLayout.physicalOffset(block, at) == physicalOffset) {
                 block.position(at + size);
                 return block.slice(at, size);

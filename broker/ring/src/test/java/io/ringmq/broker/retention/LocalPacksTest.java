@@ -1,5 +1,9 @@
 package io.ringmq.broker.retention;
 
+import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.broker.state.LocalPacks;
+import io.ringmq.store.queue.QueueEntry;
+import io.ringmq.store.BytesRead;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -75,6 +79,24 @@ class LocalPacksTest {
             assertEquals(stored, site.pullAll("orders"));
             assertEquals(List.of(), site.losses());
         }
+    }
+
+    @Test
+    void aReaderContinuesInTheBlockInWhichTheLastOneStopped() throws IOException {
+        moveBacklog(site);
+        List<QueueEntry> entries = site.view().read("orders", 0, 0, 3);
+        long[] bytesRead = new long[entries.size()];
+        for (int i = 0; i < bytesRead.length; i++) {
+            long before = BytesRead.total();
+            try (LocalPacks.Reader reader = site.view().packs().reader()) {
+                ByteBuffer message =
+                        Objects.requireNonNull(reader.message(entries.get(i).physicalOffset()));
+                assertEquals(i, MessageLayout.queueOffset(message, 0));
+            }
+            bytesRead[i] = BytesRead.total() - before;
+        }
+        assertTrue(bytesRead[0] > 0);
+        assertEquals(0, bytesRead[1] + bytesRead[2]);
     }
 
     @Test
