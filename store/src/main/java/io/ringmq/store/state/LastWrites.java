@@ -1,5 +1,7 @@
 package io.ringmq.store.state;
 
+import java.util.Set;
+import java.util.EnumSet;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back the changes of a batch to families whose keys are overwritten often, so that only the last change of each key reaches
- * RocksDB. Each acknowledgement rewrites the batch of its message and the offset of its group. Not thread-safe.
+ * RocksDB. Each acknowledgement rewrites the batch of its message and the offset of its group, and a follower often applies the beginning and
+ * the end of a transaction together. Not thread-safe.
  */
 final class LastWrites {
 
@@ -15,6 +18,8 @@ final class LastWrites {
     static final int MAX_BYTES = 256 << 10;
 
     private static final int CHANGE_OVERHEAD_BYTES = 160;
+
+    private static final Set<Family> HELD = EnumSet.of(Family.META, Family.OFFSETS, Family.POPS, Family.TRANSACTIONS);
 
     private final Target target;
     private final Map<Key, byte @Nullable []> changes = new HashMap<>();
@@ -34,7 +39,7 @@ final class LastWrites {
 
     /** Adds a change. The value is null for a deletion. */
     void change(Family family, byte[] key, byte @Nullable [] value) {
-        if (family != Family.POPS && family != Family.OFFSETS) {
+        if (!HELD.contains(family)) {
             target.change(family, key, value);
             return;
         }
