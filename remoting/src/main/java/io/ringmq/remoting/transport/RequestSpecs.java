@@ -242,7 +242,7 @@ final class RequestSpecs {
     }
 
     private void tools() {
-        ring(QUERY_MESSAGE, EVENT_LOOP, PREFER_LEADER, 4_000, ONE_ADDRESS, NO_BODY, LARGE_RESPONSE)
+        ring(QUERY_MESSAGE, SURVEY, PREFER_LEADER, 4_000, ONE_ADDRESS, NO_BODY, LARGE_RESPONSE)
                 .read(messages(SUB, GET));
         ring(VIEW_MESSAGE_BY_ID, SURVEY, NO_BODY, LARGE_RESPONSE).read();
         ring(QUERY_CONSUME_QUEUE, SURVEY, NO_BODY, LARGE_RESPONSE)

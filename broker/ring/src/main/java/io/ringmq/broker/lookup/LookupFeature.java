@@ -39,7 +39,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up messages by key, id or position for operators and tools. They read the log in surveys.
+ * Looks up messages by key, id or position for operators and tools. Its handlers read the log, so they run on worker
+ * threads.
  *
  * <p>Returned messages carry this replica's address as their store host. Tools derive the message id for their next
  * request from that address, and the node that originally stored the message may no longer exist.
@@ -110,14 +111,10 @@ public final class LookupFeature implements Feature {
     private void byKey(Command request, Responder responder) {
         QueryMessageHeader header = validate(QueryMessageHeader.parse(request));
         Refusal refusal = group.leader() == null || forwarder.isBehindOneAddress() ? null : proposals.notLeading();
-        if (refusal == null) {
-            responder.survey(() -> search(request, header, responder));
-        } else {
+        if (refusal != null) {
             responder.reply(RefusalCodec.toResponse(request, refusal));
+            return;
         }
-    }
-
-    private void search(Command request, QueryMessageHeader header, Responder responder) {
         int max = Math.min(header.maxMessages(), MAX_MESSAGES);
         List<ByteBuffer> found = new MessageSearch(header, view, stored).run(max);
         if (found.isEmpty()) {
