@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The read-only mappings of one file, from which {@link DiskFile#cached} copies. A page fault that waits for the disk would hold up
- * every safepoint of the JVM, and could report a bad sector only as a signal. A range is therefore used only if the kernel has just
+ * every safepoint of the JVM, and a bad sector would end the process. A range is therefore used only if the kernel has just
  * confirmed that it is in the page cache. Thread-safe.
  */
 final class MappedChunks {
@@ -25,8 +25,15 @@ final class MappedChunks {
     /** The process maps at most 1 GiB, which bounds its page tables and what counts towards its resident size. */
     static final int MAX_CHUNKS = 128;
 
+    private static final int MISS_SLOTS = 64;
+
     /** The chunks of all files, oldest first. Guarded by itself. */
     private static final SequencedSet<Chunk> ALL = new LinkedHashSet<>();
+
+    /** The bytes that readers have asked for in chunks without a mapping. Guarded by {@link #ALL}. */
+    private static final long[] MISSED_BYTES = new long[MISS_SLOTS];
+
+    private static final int[] MISSED_IDS = new int[MISS_SLOTS];
 
     private final Map<Long, Chunk> chunks = new ConcurrentHashMap<>();
 
@@ -44,11 +51,27 @@ final class MappedChunks {
         long start = from - from % DiskFile.CACHED_CHUNK_BYTES;
         try {
             Chunk known = chunks.get(start);
-            Chunk chunk = known == null ? map(file, start) : known;
+            Chunk chunk = known == null && isWorthMapping(start, to - from) ? map(file, start) : known;
             return chunk == null ? null : chunk.cached(from, to);
         } catch (IOException | IllegalStateException e) {
             LOG.debug("reading without a mapping", e);
             return null;
+        }
+    }
+
+    /**
+     * Ending a mapping interrupts every thread, and costs as much as hundreds of reads. Once that is needed to make room, a chunk is
+     * mapped only when readers have asked for a quarter of it, and no other chunk has taken its slot in between.
+     */
+    private boolean isWorthMapping(long start, long bytes) {
+        int id = 31 * System.identityHashCode(this) + (int) (start / DiskFile.CACHED_CHUNK_BYTES);
+        int slot = Math.floorMod(id, MISS_SLOTS);
+        synchronized (ALL) {
+            MISSED_BYTES[slot] = bytes + (MISSED_IDS[slot] == id ? MISSED_BYTES[slot] : 0);
+            MISSED_IDS[slot] = id;
+            boolean isWorth = ALL.size() < MAX_CHUNKS || MISSED_BYTES[slot] >= DiskFile.CACHED_CHUNK_BYTES / 4;
+            MISSED_BYTES[slot] = isWorth ? 0 : MISSED_BYTES[slot];
+            return isWorth;
         }
     }
 
@@ -107,9 +130,8 @@ final class MappedChunks {
         private boolean copy(ByteBuffer dst, long position) {
             try {
                 dst.put(dst.position(), bytes, (int) (position - start), dst.remaining());
-            } catch (IllegalStateException | InternalError e) {
-                // The chunk was unmapped, or a page has left the cache since the check and could not be read again.
-                LOG.debug("reading without a mapping", e);
+            } catch (IllegalStateException e) {
+                LOG.debug("the chunk has just been unmapped", e);
                 return false;
             }
             dst.position(dst.limit());

@@ -1,5 +1,6 @@
 package io.ringmq.store.key;
 
+import io.ringmq.store.CacheSize;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class RecentRecords {
 
     /** The size beyond which the oldest runs are dropped. The newest run always stays. */
-    static final int MAX_BYTES = 2 << 20;
+    static final int MAX_BYTES = CacheSize.BYTES;
 
     private static final int ARRAY_OVERHEAD_BYTES = 24;
 

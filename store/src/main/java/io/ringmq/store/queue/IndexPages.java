@@ -1,5 +1,6 @@
 package io.ringmq.store.queue;
 
+import io.ringmq.store.CacheSize;
 import io.ringmq.store.state.Family;
 import io.ringmq.store.state.KeyRange;
 import io.ringmq.store.state.StateBatch;
@@ -23,7 +24,7 @@ final class IndexPages {
     static final int ENTRIES = 128;
 
     /** The heap for unfinished pages. Beyond it, the page whose queue has been idle longest is dropped. */
-    static final int MAX_OPEN_BYTES = 2 << 20;
+    static final int MAX_OPEN_BYTES = CacheSize.BYTES;
 
     /** The heap of an unfinished page apart from its buffer. */
     private static final int OPEN_OVERHEAD_BYTES = 192;

@@ -1,10 +1,10 @@
 package io.ringmq.store.state;
 
-import java.util.Set;
-import java.util.EnumSet;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

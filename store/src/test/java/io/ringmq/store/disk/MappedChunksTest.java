@@ -120,11 +120,17 @@ class MappedChunksTest {
     void theOldestChunksAreUnmapped() throws IOException {
         CachedRange oldest = all();
         file.write(new ByteBuffer[] {written.duplicate()}, 4 * MappedChunks.MAX_CHUNKS * CHUNK);
-        // The kernel would list adjacent chunks as one mapping.
-        for (int chunk = 2; chunk < 4 * MappedChunks.MAX_CHUNKS; chunk += 2) {
-            var _ = file.cached(chunk * CHUNK, chunk * CHUNK + 1);
-        }
+        askForEveryOtherChunk(1);
+        assertTrue(oldest.copy(ByteBuffer.allocate(1), START), "short reads at random places displace nothing");
+        askForEveryOtherChunk(CHUNK / 2);
         assertTrue(mappings() <= MappedChunks.MAX_CHUNKS, mappings() + " mappings");
         assertRefused(oldest, START);
+    }
+
+    /** The kernel would list adjacent chunks as one mapping. */
+    private void askForEveryOtherChunk(long bytes) {
+        for (int chunk = 2; chunk < 4 * MappedChunks.MAX_CHUNKS; chunk += 2) {
+            var _ = file.cached(chunk * CHUNK, chunk * CHUNK + bytes);
+        }
     }
 }

@@ -250,6 +250,17 @@ class OffsetHandlersTest {
         search(startMs + 2_001, BoundaryType.UPPER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
+    @Test
+    void aSearchByTimeSeesADeletionThatAnotherLeaderHasCommitted() {
+        long startMs = ring.timer.millis();
+        for (int i = 0; i < 3; i++) {
+            ring.send("t", "a", "");
+            ring.timer.advance(1_000);
+        }
+        ((SoloRaftGroup) ring.group()).lagBehind(List.of(Records.deleteTopic("t")));
+        search(startMs + 1, BoundaryType.LOWER).response(ResponseCode.TOPIC_NOT_EXIST);
+    }
+
     private Reply bound(int code) {
         return ring.handle(code, new QueueOffsetHeader("t", 0, true));
     }
