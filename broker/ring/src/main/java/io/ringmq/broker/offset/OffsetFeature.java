@@ -80,7 +80,7 @@ public final class OffsetFeature implements Feature {
         RingRuntime runtime = ring.runtime();
         this.versions = versions;
         offsets = new OffsetOperations(
-                proposals, view, commits, runtime.workers(), ring.traffic().consumers());
+                proposals, view, commits, runtime, ring.traffic().consumers());
         forwarder = ring.forwarder();
         standbyQueue = new StandbyQueueResolver(view);
         surveyAfterCommits = handler -> OffsetWire.afterCommits(commits, runtime.workers(), Cost.SURVEY, handler);

@@ -7,11 +7,13 @@ import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.proposal.Proposals;
+import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.store.queue.Boundary;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,11 +21,19 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class OffsetOperations {
+    /**
+     * How long after the start of a read barrier the leader trusts it for searches by time. That is too short for another leader to be
+     * elected and to delete the topic.
+     */
+    static final long CONFIRMED_MS = 20;
+
     private final Proposals proposals;
     private final RingView view;
     private final OffsetCommits commits;
     private final ConsumerActivity activity;
     private final ClientWorkers workers;
+    private final LongSupplier uptimeMs;
+    private volatile long confirmedUntilMs = Long.MIN_VALUE;
 
     /**
      * A group's progress in a queue.
@@ -52,13 +62,10 @@ public final class OffsetOperations {
     public record Search(String topic, int queueId, Position position, long timestampMs) {}
 
     OffsetOperations(
-            Proposals proposals,
-            RingView view,
-            OffsetCommits commits,
-            ClientWorkers workers,
-            ConsumerActivity activity) {
+            Proposals proposals, RingView view, OffsetCommits commits, RingRuntime runtime, ConsumerActivity activity) {
         this.activity = activity;
-        this.workers = workers;
+        workers = runtime.workers();
+        uptimeMs = runtime.uptimeMs();
         this.proposals = proposals;
         this.view = view;
         this.commits = commits;
@@ -109,13 +116,13 @@ public final class OffsetOperations {
     }
 
     /**
-     * Finds the offset of a position, on any replica. Consumers start from the result, so the search is linearizable:
-     * it sees every message acknowledged before it.
+     * Finds the offset of a position, on any replica. Consumers start from the result, so the search takes account of every
+     * message that was acknowledged before it.
      */
     void search(Call call, Search search, Outcome<Long> outcome) {
         if (search.position() == Position.MAX) {
             proposals.read(outcome, () -> find(search));
-        } else if (search.position() == Position.MIN || !proposals.isLeader()) {
+        } else if (search.position() == Position.MIN || !isConfirmedLeader()) {
             readOnWorker(call, outcome, () -> find(search));
         } else {
             workers.resume(
@@ -124,7 +131,11 @@ public final class OffsetOperations {
         }
     }
 
-    /** Searches on the leader. Further messages cannot change a result that already has a later message, so it needs no read barrier. */
+    private boolean isConfirmedLeader() {
+        return proposals.isLeader() && uptimeMs.getAsLong() < confirmedUntilMs;
+    }
+
+    /** Further messages cannot change a result that already has a later message, so it needs no read barrier of its own. */
     private void searchByTime(Call call, Search search, Outcome<Long> outcome) {
         long last = view.maxOffset(search.topic(), search.queueId()) - 1;
         long found = last > 0 ? find(search) : last;
@@ -138,7 +149,13 @@ public final class OffsetOperations {
     /** Passes a read barrier and then reads on a worker, because reading the store would stall a Raft thread. */
     private void readOnWorker(Call call, Outcome<Long> outcome, Supplier<Long> reader) {
         Runnable read = () -> ColdReadException.runOrRepeat(() -> outcome.done(reader.get()), outcome::failed);
-        proposals.read(outcome.after(caughtUp -> workers.resume(call, read)), () -> true);
+        long untilMs = uptimeMs.getAsLong() + CONFIRMED_MS;
+        proposals.read(
+                outcome.after(caughtUp -> {
+                    confirmedUntilMs = untilMs;
+                    workers.resume(call, read);
+                }),
+                () -> true);
     }
 
     private long find(Search search) {

@@ -237,17 +237,20 @@ class OffsetHandlersTest {
     }
 
     @Test
-    void aDeposedLeaderAnswersOnlyTheSearchesThatNoLaterMessageCanChange() {
+    void searchesThatNoLaterMessageCanChangeShareARecentBarrier() {
         long startMs = ring.timer.millis();
         for (int i = 0; i < 3; i++) {
             ring.send("t", "a", "");
             ring.timer.advance(1_000);
         }
+        assertOffset(1, search(startMs + 1, BoundaryType.LOWER));
         ((SoloRaftGroup) ring.group()).depose();
         assertOffset(1, search(startMs + 1, BoundaryType.LOWER));
         assertOffset(1, search(startMs + 1_001, BoundaryType.UPPER));
         search(startMs + 2_001, BoundaryType.LOWER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
         search(startMs + 2_001, BoundaryType.UPPER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
+        ring.timer.advance(OffsetOperations.CONFIRMED_MS);
+        search(startMs + 1, BoundaryType.LOWER).response(ResponseCode.SERVICE_NOT_AVAILABLE);
     }
 
     @Test
