@@ -115,8 +115,7 @@ public final class StoredMessages {
      *     #bufferSizeFor} needs more reads
      */
     public ByteBuffer read(List<QueueEntry> entries, ByteBuffer body) {
-        RecordVerifier check = new RecordVerifier(body);
-        ByteSource source = sourceOf(entries);
+        Reading reading = new Reading(new RecordVerifier(body), sourceOf(entries));
         body.position(RecordFormat.HEADER_BYTES);
         int from = 0;
         while (from < entries.size()) {
@@ -126,11 +125,26 @@ public final class StoredMessages {
                 from++;
                 continue;
             }
-            from = isMoved(entries.get(from).physicalOffset())
-                    ? readMoved(entries, from, body)
-                    : readLogged(source, entries, from, body, check);
+            if (isMoved(entries.get(from).physicalOffset())) {
+                reading.source = log::readFully;
+                from = readMoved(entries, from, body);
+            } else {
+                from = readLogged(entries, from, body, reading);
+            }
         }
         return body.flip().position(RecordFormat.HEADER_BYTES);
+    }
+
+    /** The state of one read. Before any wait it changes to plain reads, because its range may leave the page cache meanwhile. */
+    private static final class Reading {
+
+        final RecordVerifier check;
+        ByteSource source;
+
+        Reading(RecordVerifier check, ByteSource source) {
+            this.check = check;
+            this.source = source;
+        }
     }
 
     private ByteSource sourceOf(List<QueueEntry> entries) {
@@ -147,15 +161,15 @@ public final class StoredMessages {
     }
 
     /** Reads a run of messages from the log, and returns the index after it. That is the same index if they have just been moved. */
-    private int readLogged(
-            ByteSource source, List<QueueEntry> entries, int from, ByteBuffer body, RecordVerifier check) {
+    private int readLogged(List<QueueEntry> entries, int from, ByteBuffer body, Reading reading) {
         int to = endOfRun(entries, from, body.remaining());
         List<QueueEntry> run = entries.subList(from, to);
         try {
             try {
-                readRun(source, run, body, check);
+                readRun(run, body, reading);
             } catch (CorruptLogException e) {
-                var _ = afterRepair(e, () -> readRun(log::readFully, run, body, check));
+                reading.source = log::readFully;
+                var _ = afterRepair(e, () -> readRun(run, body, reading));
             }
             return to;
         } catch (OffsetRemovedException e) {
@@ -392,7 +406,7 @@ public final class StoredMessages {
      * @throws CorruptLogException if a message is damaged; the buffer's position and the content before it are then
      *     unchanged
      */
-    private ByteBuffer readRun(ByteSource source, List<QueueEntry> run, ByteBuffer body, RecordVerifier check) {
+    private ByteBuffer readRun(List<QueueEntry> run, ByteBuffer body, Reading reading) {
         QueueEntry first = run.get(0);
         int runStart = body.position();
         int headerStart = runStart - RecordFormat.HEADER_BYTES;
@@ -400,9 +414,10 @@ public final class StoredMessages {
         int coveredRest = body.getInt(headerStart + Long.BYTES);
         try {
             int bytes = RecordFormat.HEADER_BYTES + (int) span(first, run.getLast());
-            source.readFully(first.physicalOffset() - RecordFormat.HEADER_BYTES, body.slice(headerStart, bytes));
+            reading.source.readFully(
+                    first.physicalOffset() - RecordFormat.HEADER_BYTES, body.slice(headerStart, bytes));
             for (QueueEntry entry : run) {
-                if (!check.isIntact(
+                if (!reading.check.isIntact(
                         runStart + (int) (entry.physicalOffset() - first.physicalOffset()), entry.sizeBytes())) {
                     throw log.damagedAt(entry.physicalOffset());
                 }

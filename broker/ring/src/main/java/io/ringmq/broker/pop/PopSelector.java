@@ -34,8 +34,8 @@ final class PopSelector {
 
     private static final int MAX_READ_ENTRIES = 256;
 
-    /** The maximum bytes of rows that one scan reads. Rows are read in full, even those that the filter rejects. */
-    private static final int MAX_ROW_BYTES = 4 << 20;
+    /** The size of the rows, and of the messages for a filter, after which a scan ends. Those that the filter rejects count too. */
+    private static final int MAX_READ_BYTES = 4 << 20;
 
     /**
      * The maximum distance in offsets between the first and the last message of a batch. A batch acknowledgement has
@@ -253,7 +253,7 @@ final class PopSelector {
         long maxOffset = view.maxOffset(queue.topic(), queue.queueId());
         boolean archived = !compacted && scan.nextOffset < view.firstInLog(queue.topic(), queue.queueId());
         int readEntries = compacted || archived ? PopLimits.MAX_MESSAGES : MAX_READ_ENTRIES;
-        while (!scan.isFull() && scan.scanned < limits.maxScanned() && scan.rowBytes < MAX_ROW_BYTES) {
+        while (!scan.hasEnded() && scan.scanned < limits.maxScanned()) {
             List<QueueEntry> page;
             try {
                 // Without a filter, the first read fills the pop.
@@ -281,7 +281,7 @@ final class PopSelector {
         private int remainingMessages;
         private int remainingBytes;
         private int scanned;
-        private long rowBytes;
+        private long readBytes;
 
         Scan(MessageFilter filter, long from) {
             this.filter = filter;
@@ -311,8 +311,12 @@ final class PopSelector {
             return remainingMessages <= 0;
         }
 
+        boolean hasEnded() {
+            return isFull() || readBytes >= MAX_READ_BYTES;
+        }
+
         void add(QueueEntry entry) {
-            if (isFull()) {
+            if (hasEnded()) {
                 return;
             }
             if (matches(entry)) {
@@ -325,7 +329,7 @@ final class PopSelector {
                 remainingBytes -= entry.sizeBytes();
             }
             scanned++;
-            rowBytes += entry.isRow() ? entry.sizeBytes() : 0;
+            readBytes += entry.isRow() || filter.readsMessages() ? entry.sizeBytes() : 0;
             nextOffset = entry.queueOffset() + 1;
         }
 

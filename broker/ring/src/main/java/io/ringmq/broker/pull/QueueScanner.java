@@ -252,7 +252,7 @@ final class QueueScanner {
                     return;
                 }
                 if (filter.mayMatch(entry.tagHash()) && filter.matches(messages, position) && choose(entry)) {
-                    read.add(copyOf(messages, position, entry.sizeBytes()));
+                    read.add(take(messages, position, entry.sizeBytes()));
                 }
                 advanceUnlessFull(entry);
                 position += entry.sizeBytes();
@@ -266,7 +266,12 @@ final class QueueScanner {
             return chunk.clear();
         }
 
-        private static ByteBuffer copyOf(ByteBuffer messages, int position, int sizeBytes) {
+        /** Returns a message of the chunk that outlives it. A message that fills a chunk by itself takes the buffer along. */
+        private ByteBuffer take(ByteBuffer messages, int position, int sizeBytes) {
+            if (sizeBytes > MAX_CHUNK_BYTES) {
+                chunk = ByteBuffer.allocate(0);
+                return messages.slice(position, sizeBytes);
+            }
             return ByteBuffer.allocate(sizeBytes).put(0, messages, position, sizeBytes);
         }
 

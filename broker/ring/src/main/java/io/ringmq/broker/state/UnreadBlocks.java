@@ -1,6 +1,7 @@
 package io.ringmq.broker.state;
 
 import io.ringmq.remoting.message.MessageLayout;
+import io.ringmq.store.CacheSize;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class UnreadBlocks {
 
     /** The size beyond which the oldest blocks are dropped. */
-    static final int MAX_BYTES = 2 << 20;
+    static final int MAX_BYTES = CacheSize.BYTES;
 
     private static final int OVERHEAD_BYTES = 160;
 
@@ -22,7 +23,7 @@ final class UnreadBlocks {
 
     /** Keeps a block that is positioned at its next message, if it has one. */
     synchronized void put(ByteBuffer block) {
-        if (block.hasRemaining() && heapBytes(block) <= MAX_BYTES / 8) {
+        if (block.hasRemaining() && heapBytes(block) <= MAX_BYTES / 2) {
             bytes += heapBytes(block)
                     - heapBytes(blocks.put(MessageLayout.physicalOffset(block, block.position()), block));
         }

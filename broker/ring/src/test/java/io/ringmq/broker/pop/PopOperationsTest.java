@@ -102,6 +102,18 @@ class PopOperationsTest {
     }
 
     @Test
+    void aScanWithAnSqlFilterEndsAfterAFewMebibytes() {
+        for (int i = 0; i < 100; i++) {
+            send("x".repeat(60_000));
+        }
+        PopRequest filtered =
+                new PopRequest("cg", "t", 0, 1, INVISIBLE_MS, 0, true, "SQL92", "a = 1", false, false, null, "");
+        leader.beforeNextProposal(() -> leader.timer.advance(PendingPop.MAX_SEARCH_MS));
+        assertEquals(PopResult.Empty.NO_MATCH, call.run(pops.pop(), filtered).result());
+        assertEquals(70, leader.view().committedOffset("cg", "t", 0));
+    }
+
+    @Test
     void notificationWaitsForAMessageWithoutConsumingIt() {
         NotificationOperation.Request request =
                 new NotificationOperation.Request("cg", "t", PopRequest.ANY_QUEUE, 5_000, false, null);

@@ -1,9 +1,5 @@
 package io.ringmq.broker.retention;
 
-import io.ringmq.remoting.message.MessageLayout;
-import io.ringmq.broker.state.LocalPacks;
-import io.ringmq.store.queue.QueueEntry;
-import io.ringmq.store.BytesRead;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,11 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.LocalPack;
+import io.ringmq.broker.state.LocalPacks;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.store.BytesRead;
 import io.ringmq.store.disk.DiskFile;
+import io.ringmq.store.queue.QueueEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
