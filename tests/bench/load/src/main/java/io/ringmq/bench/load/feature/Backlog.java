@@ -21,7 +21,7 @@ public record Backlog(String topic, long messages, int queues, int oneIn) {
     /** The number of pulls from which a thread takes the messages that it searches for, or sends back. */
     private static final int SAMPLED_PULLS = 250;
 
-    private static final int FILL_IN_FLIGHT = 2_000;
+    private static final int FILL_IN_FLIGHT = 1_000;
 
     static String key(long number) {
         return "order-" + number;
