@@ -189,10 +189,16 @@ public record Message(String topic, ByteBuffer body, Map<String, String> propert
      * @throws IllegalArgumentException if the name is reserved
      */
     public Message withProperty(String name, String value) {
+        checkPropertyName(name);
+        return withReserved(name, value);
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless an application may set a property of this name. */
+    @Internal
+    public static void checkPropertyName(String name) {
         if (PropertyNames.isReserved(name)) {
             throw new IllegalArgumentException("property name '" + name + "' is reserved; choose another");
         }
-        return withReserved(name, value);
     }
 
     /** Returns a copy with the given flag, an application-defined number that brokers deliver unchanged. */

@@ -65,9 +65,12 @@ final class InputQueueAssigner {
             return message.liteTopic();
         }
         String keys = message.properties().get(PropertyNames.KEYS);
-        return message.orderingKey() != null || keys == null
-                ? message.orderingKey()
-                : keys.strip().split(" ", 2)[0];
+        if (message.orderingKey() != null || keys == null) {
+            return message.orderingKey();
+        }
+        String stripped = keys.strip();
+        int space = stripped.indexOf(' ');
+        return space < 0 ? stripped : stripped.substring(0, space);
     }
 
     /** Lets keys follow the current route. That keeps their order after a pause, which drains the former queues. */

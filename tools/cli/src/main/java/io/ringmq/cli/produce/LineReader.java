@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LineReader {
     private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int MAX_BYTES_OF_CHAR = 3;
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     /** Ctrl-Z, with which some programs of Windows end a file. */
@@ -125,6 +126,18 @@ final class LineReader {
         StringBuilder line = new StringBuilder();
         int length = 0;
         while (chars.hasRemaining() || decode()) {
+            int start = chars.position();
+            length += skipOrdinary(maxBytes - length);
+            int count = chars.position() - start;
+            if (count > 0) {
+                afterCarriageReturn = false;
+                String run = new String(chars.array(), start, count);
+                if (line.isEmpty() && endsLine()) {
+                    return run;
+                }
+                line.append(run);
+                continue;
+            }
             char c = chars.get();
             boolean secondHalfOfCrLf = afterCarriageReturn && c == '\n';
             afterCarriageReturn = c == '\r';
@@ -149,6 +162,39 @@ final class LineReader {
             throw new IllegalArgumentException(UNCLOSED);
         }
         return line.isEmpty() ? null : line.toString();
+    }
+
+    /**
+     * Moves past the buffered characters that can neither end a line nor be refused or dropped, and returns their size in
+     * UTF-8. They are most of any input, and are copied in one piece.
+     */
+    private int skipOrdinary(int freeBytes) {
+        char[] buffer = chars.array();
+        int start = chars.position();
+        int limit = Math.min(chars.limit(), start + freeBytes / MAX_BYTES_OF_CHAR);
+        int extraBytes = 0;
+        int end = start;
+        for (; end < limit; end++) {
+            char c = buffer[end];
+            if (c <= '\r' || c >= 0x80) {
+                if (c == '\n' || c == '\r' || c == '\0' || c == BYTE_ORDER_MARK) {
+                    break;
+                }
+                extraBytes += utf8Bytes(c) - 1;
+            }
+        }
+        for (int i = start; quotes != null && i < end; i++) {
+            quotes.accept(buffer[i]);
+        }
+        chars.position(end);
+        return end - start + extraBytes;
+    }
+
+    /** Moves past the next character if it is buffered and is the line feed that ends an ordinary line. */
+    private boolean endsLine() {
+        boolean ends = quotes == null && chars.hasRemaining() && chars.get(chars.position()) == '\n';
+        chars.position(chars.position() + (ends ? 1 : 0));
+        return ends;
     }
 
     private boolean isQuoted() {

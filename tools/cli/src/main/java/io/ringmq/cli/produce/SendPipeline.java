@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -94,11 +95,10 @@ final class SendPipeline {
         if (alone) {
             drain();
         }
-        int bytes = bodyBytes
-                + message.properties().entrySet().stream()
-                        .mapToInt(property ->
-                                property.getKey().length() + property.getValue().length())
-                        .sum();
+        int bytes = bodyBytes;
+        for (Map.Entry<String, String> property : message.properties().entrySet()) {
+            bytes += property.getKey().length() + property.getValue().length();
+        }
         QueueSelector selector = queues.next(message);
         pending.add(new Pending(number, bytes, message, selector, producer.apply(message, selector)));
         pendingBytes += bytes;

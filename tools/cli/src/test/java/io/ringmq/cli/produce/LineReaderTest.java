@@ -100,9 +100,22 @@ class LineReaderTest {
 
     @Test
     void theLengthLimitCountsBytes() throws IOException {
-        LineReader lines = new LineReader(trickling("aé订😀\naé订😀a\n".getBytes(UTF_8)), UTF_8, 10, () -> {});
-        assertEquals("aé订😀", lines.next());
-        assertTrue(refusal(lines).startsWith("longer than"));
+        byte[] text = "aé订😀\naé订😀a\n".getBytes(UTF_8);
+        for (InputStream in : List.of(trickling(text), new ByteArrayInputStream(text))) {
+            LineReader lines = new LineReader(in, UTF_8, 10, () -> {});
+            assertEquals("aé订😀", lines.next());
+            assertTrue(refusal(lines).startsWith("longer than"));
+        }
+    }
+
+    @Test
+    void linesAndRecordsMaySpanSeveralBuffers() throws IOException {
+        String line = "a\t订\uFEFF😀".repeat(30_000);
+        String record = "1,\"" + line + "\n" + line + "\"";
+        byte[] text = (line + "\n" + record + "\nb").getBytes(UTF_8);
+        LineReader lines = new LineReader(new ByteArrayInputStream(text), UTF_8, 1 << 20, () -> {});
+        lines.readCsv();
+        assertEquals(List.of(line, record, "b"), Arrays.asList(lines.next(), lines.next(), lines.next()));
     }
 
     @Test
