@@ -111,8 +111,11 @@ public final class ReceivedMessage {
     /** Returns the keys, or an empty list if there are none. */
     public List<String> keys() {
         String keys = property(PropertyNames.KEYS);
-        return keys == null
-                ? List.of()
+        if (keys == null || keys.isEmpty()) {
+            return List.of();
+        }
+        return keys.indexOf(' ') < 0
+                ? List.of(keys)
                 : Arrays.stream(keys.split(" ")).filter(key -> !key.isEmpty()).toList();
     }
 
@@ -130,6 +133,12 @@ public final class ReceivedMessage {
     /** Returns all properties, including those that the producer and the broker set. Each call parses them again. */
     public Map<String, String> properties() {
         return Collections.unmodifiableMap(MessageProperties.parse(wire.properties()));
+    }
+
+    /** Returns the bytes of the body plus the characters of the properties, without parsing those. */
+    @Internal
+    public int sizeBytes() {
+        return body.remaining() + wire.properties().length();
     }
 
     /** Returns the application-defined flag that the producer set, or 0 by default. */

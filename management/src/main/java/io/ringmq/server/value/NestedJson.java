@@ -39,7 +39,12 @@ public record NestedJson(int start, String text) {
         }
     }
 
-    private static NestedJson read(JsonParser json, String object) throws IOException {
+    /**
+     * Returns the object or array that begins at the parser's current token, and moves the parser to its end.
+     *
+     * @param object the enclosing text, whose characters have the same positions as in the parser's input
+     */
+    public static NestedJson read(JsonParser json, String object) throws IOException {
         int start = (int) json.currentTokenLocation().getCharOffset();
         int end = (int) json.skipChildren().currentLocation().getCharOffset();
         return new NestedJson(start, object.substring(start, end));

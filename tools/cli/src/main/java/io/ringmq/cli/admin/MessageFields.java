@@ -52,7 +52,10 @@ final class MessageFields {
                 .with("systemProperties", system)
                 .with("flag", message.flag())
                 .with("priority", MessageJson.priority(message.properties()));
-        fields = MessageJson.withKey(fields, message.properties().get(PropertyNames.KEYS));
+        String key = MessageJson.spacedKey(message.properties().get(PropertyNames.KEYS));
+        if (key != null) {
+            fields = fields.with("key", key);
+        }
         try {
             byte[] body = message.copyBody();
             String text = json ? BodyText.text(ByteBuffer.wrap(body)) : BodyText.readable(ByteBuffer.wrap(body));

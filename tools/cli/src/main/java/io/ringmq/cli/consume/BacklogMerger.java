@@ -3,7 +3,6 @@ package io.ringmq.cli.consume;
 import io.ringmq.client.consumer.ReceivedMessage;
 import io.ringmq.remoting.body.MessageQueue;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,13 +31,11 @@ final class BacklogMerger {
     private final Set<MessageQueue> awaited;
 
     private final Map<MessageQueue, Deque<Held>> held = new HashMap<>();
-    private final PriorityQueue<Held> heads =
-            new PriorityQueue<>(Comparator.<Held>comparingLong(head -> head.message.storeTimestampMs())
-                    .thenComparingLong(Held::arrival));
+    private final PriorityQueue<Held> heads = new PriorityQueue<>(BacklogMerger::compareAges);
     private long heldBytes;
     private long arrivals;
 
-    private record Held(ReceivedMessage message, long bytes, long arrival) {}
+    private record Held(ReceivedMessage message, long bytes, long arrival, Deque<Held> queue) {}
 
     /**
      * Creates a merger.
@@ -49,6 +46,11 @@ final class BacklogMerger {
         this.ends = new HashMap<>(ends);
         unread = new HashSet<>(ends.keySet());
         awaited = new HashSet<>(unread);
+    }
+
+    private static int compareAges(Held one, Held other) {
+        int byTime = Long.compare(one.message.storeTimestampMs(), other.message.storeTimestampMs());
+        return byTime != 0 ? byTime : Long.compare(one.arrival, other.arrival);
     }
 
     /** Moves the end offsets forward, and marks those queues as unread again. */
@@ -63,14 +65,9 @@ final class BacklogMerger {
     }
 
     void add(ReceivedMessage message) {
-        long bytes = OVERHEAD_BYTES
-                + message.body().remaining()
-                + message.properties().entrySet().stream()
-                        .mapToLong(property ->
-                                property.getKey().length() + property.getValue().length())
-                        .sum();
-        Held next = new Held(message, bytes, arrivals++);
+        long bytes = OVERHEAD_BYTES + message.sizeBytes();
         Deque<Held> queue = held.computeIfAbsent(message.queue(), _ -> new ArrayDeque<>());
+        Held next = new Held(message, bytes, arrivals++, queue);
         if (queue.isEmpty()) {
             heads.add(next);
             awaited.remove(message.queue());
@@ -104,7 +101,7 @@ final class BacklogMerger {
         }
         Held oldest = heads.remove();
         MessageQueue from = oldest.message.queue();
-        Deque<Held> queue = held.getOrDefault(from, new ArrayDeque<>());
+        Deque<Held> queue = oldest.queue;
         queue.remove();
         heldBytes -= oldest.bytes;
         if (!queue.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.ringmq.cli.consume;
 
 import io.ringmq.cli.format.BodyText;
-import io.ringmq.cli.format.MessageJson;
+import io.ringmq.cli.format.MessageJsonWriter;
 import io.ringmq.cli.format.MessageTemplate;
 import io.ringmq.cli.format.MessageText;
 import io.ringmq.cli.format.QueueName;
@@ -256,6 +256,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private Consumer<ReceivedMessage> printer() {
+        if (session.output().isJson()) {
+            MessageJsonWriter json = new MessageJsonWriter();
+            return message -> session.output().json(json.of(message));
+        }
         if (format == null) {
             return this::print;
         }
@@ -377,9 +381,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     private void print(ReceivedMessage message) {
         Output output = session.output();
-        if (output.isJson()) {
-            output.json(MessageJson.of(message));
-        } else if (raw) {
+        if (raw) {
             output.raw(message.copyBody());
             if (count == null || count > 1) {
                 output.line("");
@@ -388,7 +390,12 @@ public final class ConsumeCommand implements Callable<Integer> {
             if (verbose) {
                 output.line(MessageText.heading(message, topics.size() > 1, output));
             }
-            output.line(BodyText.readable(message.body()));
+            byte[] body = message.copyBody();
+            if (BodyText.isPrintableAscii(body)) {
+                output.rawLine(body);
+            } else {
+                output.line(BodyText.readable(message.body()));
+            }
         }
     }
 

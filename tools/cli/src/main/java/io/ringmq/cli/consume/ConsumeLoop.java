@@ -217,9 +217,11 @@ final class ConsumeLoop {
             output.note("ringmq: " + e.getMessage());
             return;
         }
-        messages.stream()
-                .filter(message -> conditions.follows || backlog.includes(message))
-                .forEach(backlog::add);
+        for (ReceivedMessage message : messages) {
+            if (conditions.follows || backlog.includes(message)) {
+                backlog.add(message);
+            }
+        }
     }
 
     /**

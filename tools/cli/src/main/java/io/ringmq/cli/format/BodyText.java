@@ -1,11 +1,14 @@
 package io.ringmq.cli.format;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,10 @@ public final class BodyText {
 
     private static final int CHUNK_CHARS = 4096;
 
+    private static final char REPLACEMENT = '\uFFFD';
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
     private BodyText() {}
 
     /**
@@ -27,18 +34,46 @@ public final class BodyText {
      * many other control characters.
      */
     public static @Nullable String text(ByteBuffer body) {
-        try {
-            String text =
-                    StandardCharsets.UTF_8.newDecoder().decode(body.duplicate()).toString();
-            int controls = 0;
-            for (int i = 0; i < text.length(); i++) {
-                char c = text.charAt(i);
-                controls += Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t' ? 1 : 0;
-            }
-            return text.indexOf('\0') >= 0 || controls > MAX_CONTROLS_IN_TEXT ? null : text;
-        } catch (CharacterCodingException e) {
+        String text = utf8(body);
+        if (text == null || text.indexOf('\0') >= 0) {
             return null;
         }
+        int controls = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t') {
+                controls++;
+            }
+        }
+        return controls > MAX_CONTROLS_IN_TEXT ? null : text;
+    }
+
+    /** Returns whether all bytes are from the space to the tilde. Such a body can be printed without being decoded. */
+    public static boolean isPrintableAscii(byte[] body) {
+        int i = 0;
+        for (; i <= body.length - Long.BYTES; i += Long.BYTES) {
+            long word = (long) WORDS.get(body, i);
+            // Tests eight bytes at once: subtracting 0x20 from a byte or adding 1 sets its top bit unless it is in
+            // range.
+            if ((((word - 0x20 * EACH_BYTE) | (word + EACH_BYTE)) & (0x80 * EACH_BYTE)) != 0) {
+                return false;
+            }
+        }
+        while (i < body.length && body[i] >= ' ' && body[i] <= '~') {
+            i++;
+        }
+        return i == body.length;
+    }
+
+    /** Returns a body as text, or null if it is not UTF-8. */
+    private static @Nullable String utf8(ByteBuffer body) {
+        byte[] bytes = new byte[body.remaining()];
+        body.get(body.position(), bytes);
+        // This is much faster than a decoder, but replaces malformed bytes.
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.indexOf(REPLACEMENT) < 0 || Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
+                ? text
+                : null;
     }
 
     /**
@@ -60,6 +95,10 @@ public final class BodyText {
     }
 
     private static String decode(ByteBuffer body, UnaryOperator<String> escape) {
+        String whole = utf8(body);
+        if (whole != null) {
+            return escape.apply(whole);
+        }
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer bytes = body.duplicate();
         CharBuffer chars = CharBuffer.allocate(Math.min(CHUNK_CHARS, bytes.remaining() + 2));

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import io.ringmq.cli.terminal.Fields;
 import io.ringmq.cli.terminal.TerminalText;
 import io.ringmq.client.consumer.ReceivedMessage;
 import io.ringmq.client.producer.Message;
@@ -17,31 +16,23 @@ import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.server.value.NestedJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between a message and the JSON object that {@code consume --json} prints and {@code produce --json} reads.
+ * Parses the JSON object of a message, which {@link MessageJsonWriter} prints and {@code produce --json} reads.
  */
 public final class MessageJson {
     private static final String MEMBERS =
             "body or bodyBase64, tag, keys or key, orderingKey, liteTopic, priority, properties and flag";
     private static final int MAX_NAME_CHARS = 40;
-
-    /** The system properties that have members of their own. */
-    private static final Set<String> OWN_MEMBERS =
-            Set.of(PropertyNames.UNIQ_KEY, PropertyNames.TAGS, PropertyNames.KEYS, PropertyNames.SHARDING_KEY);
 
     /** Keeps a malformed file from filling the heap with member names. The length of a line is limited separately. */
     private static final int MAX_TOKENS = MessageProperties.MAX_BYTES * 2;
@@ -59,7 +50,7 @@ public final class MessageJson {
             .build();
 
     private final JsonParser json;
-    private final @Nullable NestedJson nestedBody;
+    private final String line;
     private final List<String> keys = new ArrayList<>();
     private final Map<String, String> properties = new TreeMap<>();
     private @Nullable ByteBuffer body;
@@ -72,56 +63,21 @@ public final class MessageJson {
     private boolean hasId;
     private @Nullable String unknownMember;
 
-    private MessageJson(JsonParser json, @Nullable NestedJson nestedBody) {
+    private MessageJson(JsonParser json, String line) {
         this.json = json;
-        this.nestedBody = nestedBody;
+        this.line = line;
     }
 
     /**
-     * Returns all fields of a message. System properties, which brokers and clients set, are separated from application
-     * properties.
-     */
-    public static Fields of(ReceivedMessage message) {
-        Map<String, String> all = message.properties();
-        Map<String, String> system = new TreeMap<>();
-        Map<String, String> application = new TreeMap<>();
-        all.forEach((name, value) -> {
-            if (!OWN_MEMBERS.contains(name)) {
-                (PropertyNames.isReserved(name) ? system : application).put(name, value);
-            }
-        });
-        Fields fields = new Fields()
-                .with("topic", message.topic())
-                .with("ring", message.queue().brokerName())
-                .with("queue", message.queue().queueId())
-                .with("offset", message.queueOffset())
-                .with("id", message.messageId())
-                .with("storedAt", Instant.ofEpochMilli(message.storeTimestampMs()))
-                .with("tag", message.tag())
-                .with("keys", message.keys())
-                .with("orderingKey", all.get(PropertyNames.SHARDING_KEY))
-                .with("properties", application)
-                .with("systemProperties", system)
-                .with("flag", message.flag())
-                .with("priority", priority(all));
-        if (message.liteTopic() != null) {
-            fields = fields.with("liteTopic", message.liteTopic());
-        }
-        fields = withKey(fields, all.get(PropertyNames.KEYS));
-        String text = BodyText.text(message.body());
-        return text == null ? fields.with("bodyBase64", message.copyBody()) : fields.with("body", text);
-    }
-
-    /**
-     * Adds the member {@code key} if the list {@code keys} would lose spaces of the original text. In a compacted topic
-     * the entire text is one key.
+     * Returns the member {@code key}, which is null unless the list {@code keys} would lose spaces of the original text.
+     * In a compacted topic the entire text is one key.
      *
      * @param keysText the value of the property KEYS
      */
-    public static Fields withKey(Fields fields, @Nullable String keysText) {
-        return keysText == null || keysText.equals(String.join(" ", words(keysText)))
-                ? fields
-                : fields.with("key", keysText);
+    public static @Nullable String spacedKey(@Nullable String keysText) {
+        return keysText != null && (keysText.startsWith(" ") || keysText.endsWith(" ") || keysText.contains("  "))
+                ? keysText
+                : null;
     }
 
     private static List<String> words(String text) {
@@ -149,11 +105,7 @@ public final class MessageJson {
      */
     public static Message parse(String topic, String line) {
         try {
-            // The limit on tokens does not apply to a body, so the parser gets the line without it.
-            NestedJson body = NestedJson.find(line, "body");
-            try (JsonParser json = FACTORY.createParser(body == null ? line : body.emptiedIn(line))) {
-                return new MessageJson(json, body).read(topic);
-            }
+            return parseJson(topic, line);
         } catch (StreamConstraintsException e) {
             throw new IllegalArgumentException("the JSON is larger than any message that a broker accepts", e);
         } catch (JsonProcessingException e) {
@@ -166,6 +118,21 @@ public final class MessageJson {
                     e);
         } catch (IOException e) {
             throw new IllegalStateException("reading from a string failed", e);
+        }
+    }
+
+    private static Message parseJson(String topic, String line) throws IOException {
+        try (JsonParser json = FACTORY.createParser(line)) {
+            return new MessageJson(json, line).read(topic);
+        } catch (JsonProcessingException e) {
+            // A body may have any number of tokens and repeat its members, so the parser gets the line without them.
+            NestedJson body = NestedJson.find(line, "body");
+            if (body == null) {
+                throw e;
+            }
+            try (JsonParser json = FACTORY.createParser(body.emptiedIn(line))) {
+                return new MessageJson(json, line).read(topic);
+            }
         }
     }
 
@@ -205,6 +172,9 @@ public final class MessageJson {
         if (liteTopic != null) {
             message = message.withLiteTopic(liteTopic);
         }
+        if (key == null && orderingKey == null) {
+            return message;
+        }
         Map<String, String> all = new HashMap<>(message.properties());
         if (key != null && !key.isEmpty()) {
             all.put(PropertyNames.KEYS, key);
@@ -241,21 +211,29 @@ public final class MessageJson {
             throw new IllegalArgumentException("the object has both body and bodyBase64; keep one of them");
         }
         if (name.equals("body")) {
-            body = utf8(nestedBody == null ? scalar(name) : nestedBody.text());
-            json.skipChildren();
+            body = utf8(
+                    json.currentToken().isStructStart()
+                            ? NestedJson.read(json, line).text()
+                            : scalar(name));
         } else if (json.currentToken() == JsonToken.VALUE_STRING) {
             body = base64(json.getText());
         } else {
-            throw new IllegalArgumentException(name + " is not a string");
+            throw notAString(name);
         }
     }
 
     private static ByteBuffer utf8(String text) {
-        try {
-            return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("body has half of a surrogate pair; put such bytes into bodyBase64", e);
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i)) && !isInPair(text, i)) {
+                throw new IllegalArgumentException("body has half of a surrogate pair; put such bytes into bodyBase64");
+            }
         }
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static boolean isInPair(String text, int index) {
+        return Character.isSupplementaryCodePoint(text.codePointAt(index))
+                || Character.isSupplementaryCodePoint(text.codePointBefore(index + 1));
     }
 
     private static ByteBuffer base64(String text) {
@@ -283,8 +261,12 @@ public final class MessageJson {
         }
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
-            if (json.nextToken() != JsonToken.VALUE_NULL) {
-                properties.put(name, scalar("the property '" + TerminalText.truncate(name, MAX_NAME_CHARS) + "'"));
+            JsonToken value = json.nextToken();
+            if (!value.isScalarValue()) {
+                throw notAString("the property '" + TerminalText.truncate(name, MAX_NAME_CHARS) + "'");
+            }
+            if (value != JsonToken.VALUE_NULL) {
+                properties.put(name, json.getText());
             }
         }
     }
@@ -299,8 +281,12 @@ public final class MessageJson {
     /** Returns the current scalar as text. A number keeps its digits as they were written. */
     private String scalar(String what) throws IOException {
         if (!json.currentToken().isScalarValue() || json.currentToken() == JsonToken.VALUE_NULL) {
-            throw new IllegalArgumentException(what + " is not a string");
+            throw notAString(what);
         }
         return json.getText();
+    }
+
+    private static IllegalArgumentException notAString(String what) {
+        return new IllegalArgumentException(what + " is not a string");
     }
 }

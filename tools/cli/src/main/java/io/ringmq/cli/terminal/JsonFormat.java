@@ -6,7 +6,8 @@ import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
-import java.io.Writer;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,18 +20,21 @@ final class JsonFormat {
     private static final JsonFactory FACTORY = new JsonFactory()
             .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
             .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)
+            .enable(JsonGenerator.Feature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
             .setCharacterEscapes(new Escapes());
 
     private JsonFormat() {}
 
-    static void write(Writer out, @Nullable Object value) throws IOException {
+    static void write(OutputStream out, @Nullable Object value) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             write(json, value);
         }
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value == null || value instanceof Number || value instanceof Boolean || value instanceof byte[]) {
+        if (value instanceof JsonValue own) {
+            own.writeTo(json);
+        } else if (value == null || value instanceof Number || value instanceof Boolean || value instanceof byte[]) {
             json.writeObject(value);
         } else if (value instanceof Optional<?> optional) {
             write(json, optional.orElse(null));
@@ -45,7 +49,7 @@ final class JsonFormat {
         } else if (value instanceof Map<?, ?> map) {
             json.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                json.writeFieldName(String.valueOf(entry.getKey()));
+                json.writeFieldName(wellFormed(String.valueOf(entry.getKey())));
                 write(json, entry.getValue());
             }
             json.writeEndObject();
@@ -56,8 +60,13 @@ final class JsonFormat {
             }
             json.writeEndArray();
         } else {
-            json.writeString(value.toString());
+            json.writeString(wellFormed(value.toString()));
         }
+    }
+
+    /** Replaces half of a surrogate pair with a question mark, because strict parsers refuse its escape. */
+    private static String wellFormed(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     private static void writeRows(JsonGenerator json, OutputTable table) throws IOException {

@@ -1,10 +1,10 @@
 package io.ringmq.cli.terminal;
 
-import java.io.BufferedWriter;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The output of a command. Results are buffered and go to standard output, as text or as JSON. Notes, prompts and
- * progress go to standard error immediately. Every method except {@link #raw} and {@link #escapedLine} escapes control characters. A failed
- * write to standard output throws an {@link OutputException}. Not thread-safe.
+ * progress go to standard error immediately. Every method except {@link #raw}, {@link #rawLine} and {@link #escapedLine} escapes
+ * control characters. A failed write to standard output throws an {@link OutputException}. Not thread-safe.
  */
 public final class Output {
-    private static final int BUFFER_CHARS = 32 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     private static final Pattern END_OF_SENTENCE = Pattern.compile("\\.(?= |$)|$");
 
     private final Streams streams;
     private final Clock clock;
     private final BooleanSupplier json;
-    private final Writer out;
+    private final OutputStream out;
     private final PrintWriter err;
     private final TextFormat text;
 
@@ -47,7 +47,7 @@ public final class Output {
         this.streams = streams;
         this.clock = clock;
         this.json = json;
-        out = new BufferedWriter(new OutputStreamWriter(streams.out(), StandardCharsets.UTF_8), BUFFER_CHARS);
+        out = new BufferedOutputStream(streams.out(), BUFFER_BYTES);
         err = new PrintWriter(new OutputStreamWriter(streams.err(), StandardCharsets.UTF_8));
         text = new TextFormat(clock.getZone());
     }
@@ -129,23 +129,28 @@ public final class Output {
 
     /** Prints a line in which the caller has already escaped all text that comes from the cluster. */
     public void escapedLine(String line) {
-        write(() -> out.append(line).append('\n'));
+        rawLine(line.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Prints any value that {@link Fields} can hold as one line of JSON to standard output. */
+    /** Like {@link #raw}, and ends the line. */
+    public void rawLine(byte[] bytes) {
+        write(() -> {
+            out.write(bytes);
+            out.write('\n');
+        });
+    }
+
+    /** Prints a {@link JsonValue}, or any value that {@link Fields} can hold, as one line of JSON to standard output. */
     public void json(@Nullable Object value) {
         write(() -> {
             JsonFormat.write(out, value);
-            out.append('\n');
+            out.write('\n');
         });
     }
 
-    /** Writes bytes unescaped. The caller must ensure that standard output is not a terminal. */
+    /** Writes bytes unescaped. The caller must ensure that they are printable, or that standard output is not a terminal. */
     public void raw(byte[] bytes) {
-        write(() -> {
-            out.flush();
-            streams.out().write(bytes);
-        });
+        write(() -> out.write(bytes));
     }
 
     /** Flushes the buffered results. */

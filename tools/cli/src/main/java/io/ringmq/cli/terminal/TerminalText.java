@@ -42,16 +42,27 @@ public final class TerminalText {
      * terminal would interpret.
      */
     public static String escapeLine(String text) {
+        int control = nextControl(text, 0);
+        if (control == text.length()) {
+            return text;
+        }
         StringBuilder safe = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (isControl(c)) {
-                safe.append(escape(c));
-            } else {
-                safe.append(c);
+        int from = 0;
+        for (; control < text.length(); control = nextControl(text, from)) {
+            safe.append(text, from, control).append(escape(text.charAt(control)));
+            from = control + 1;
+        }
+        return safe.append(text, from, text.length()).toString();
+    }
+
+    /** Returns the index of the first control character from an index on, or the length of the text. */
+    private static int nextControl(String text, int from) {
+        for (int i = from; i < text.length(); i++) {
+            if (isControl(text.charAt(i))) {
+                return i;
             }
         }
-        return safe.toString();
+        return text.length();
     }
 
     /** Like {@link #escapeLine}, but keeps line feeds and tabs. It is meant for the program's own multi-line texts. */

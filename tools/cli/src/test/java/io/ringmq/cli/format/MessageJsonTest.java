@@ -46,7 +46,15 @@ class MessageJsonTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "17", "true", "[1.10, 1e400, 9007199254740993]", "{ \"body\":\"}\\u00e9订单😀\" }"})
+    @ValueSource(
+            strings = {
+                "{}",
+                "17",
+                "true",
+                "{\"a\":1,\"a\":2}",
+                "[1.10, 1e400, 9007199254740993]",
+                "{ \"body\":\"}\\u00e9订单😀\" }"
+            })
     void aJsonBodyIsSentAsWritten(String body) {
         assertEquals(
                 Message.of("t", body).withProperty("body", "😀").withKeys("k"),
@@ -88,6 +96,24 @@ class MessageJsonTest {
         }
     }
 
+    @Test
+    void printsEveryMemberInItsPlace() {
+        Message message = Message.of("t", "\"a\\ ~")
+                .withTag("paid")
+                .withKeys("k", "", "l")
+                .withPriority(3)
+                .withLiteTopic("room")
+                .withProperty("z", "\177")
+                .withProperty("b", "😀\u202e");
+        assertEquals("""
+                {"topic":"t","ring":"ring-0","queue":0,"offset":0,"id":"A","storedAt":"1970-01-01T00:00:00Z",\
+                "tag":"paid","keys":["k","l"],"orderingKey":null,"properties":{"b":"😀\\u202e","z":"\\u007F"},\
+                "systemProperties":{"%s":"3","%s":"room"},"flag":0,"priority":3,"liteTopic":"room","key":"k  l",\
+                "body":"\\"a\\\\ ~"}
+                """.formatted(PropertyNames.PRIORITY, PropertyNames.LITE_TOPIC), printed(message));
+        assertTrue(printed(Message.of("t", "\177\u009b")).endsWith("\"body\":\"\\u007F\\u009b\"}\n"));
+    }
+
     private static String printed(Message message) {
         InetSocketAddress host = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         String properties =
@@ -97,7 +123,7 @@ class MessageJsonTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Output output = new Output(
                 new Streams(InputStream.nullInputStream(), out, out, Set.of()), Clock.systemUTC(), () -> true);
-        output.json(MessageJson.of(ReceivedMessage.of(new MessageQueue("t", "ring-0", 0), stored)));
+        output.json(new MessageJsonWriter().of(ReceivedMessage.of(new MessageQueue("t", "ring-0", 0), stored)));
         output.flush();
         return out.toString(UTF_8);
     }

@@ -84,6 +84,25 @@ class OutputTest {
                 printed(true, out -> out.json(Map.of(HOSTILE, 1))));
     }
 
+    /** The generator writes a long text in pieces, which must not split a pair. */
+    @Test
+    void jsonKeepsSurrogatePairsAndReplacesTheirHalves() {
+        for (String text : List.of("😀".repeat(20_000), "a" + "😀".repeat(20_000))) {
+            assertEquals("\"" + text + "\"\n", printed(true, out -> out.json(text)));
+        }
+        assertEquals("{\"a?\":\"?b\"}\n", printed(true, out -> out.json(Map.of("a\ud83d", "\ude00b"))));
+    }
+
+    @Test
+    void rawBytesKeepTheirPlaceAmongLines() {
+        assertEquals("a\n\033b\033\n1\n", printed(false, out -> {
+            out.line("a");
+            out.raw(new byte[] {033, 'b'});
+            out.rawLine(new byte[] {033});
+            out.json(1);
+        }));
+    }
+
     @Test
     void progressStartsAfterADelayAndIsHiddenWhenOutputIsPiped() {
         assertEquals("", progress(900, Set.of(Streams.Kind.ERR_TERMINAL)));
