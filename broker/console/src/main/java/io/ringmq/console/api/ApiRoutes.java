@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApiRoutes {
     static final String PREFIX = "/api/v1/";
+    static final String SEND = "send";
     static final String WATCH = "table/watch";
     static final String SESSION = "session";
     static final ApiOperation LOGIN = new ApiOperation(
@@ -274,7 +275,7 @@ final class ApiRoutes {
 
     private void routeMessages() {
         write(
-                "send",
+                SEND,
                 "Send a message",
                 "topic body:content encoding?:text|base64 tag? keys?:strings properties?:map"
                         + " liteTopic? delaySeconds?:duration ring? queue?:integer",

@@ -4,11 +4,13 @@ import io.ringmq.console.cluster.ApiException;
 import io.ringmq.server.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The user and secret of HTTP Basic authentication (RFC 7617). */
 record BasicCredentials(String user, String secret) {
     static final String CHALLENGE = "Basic realm=\"RingMQ\", charset=\"UTF-8\"";
+    private static final Pattern SPACES = Pattern.compile("\\s+");
 
     /**
      * Returns the credentials of a request, or null if it has none of this scheme.
@@ -16,7 +18,8 @@ record BasicCredentials(String user, String secret) {
      * @throws ApiException if they are malformed
      */
     static @Nullable BasicCredentials of(HttpRequest request) {
-        String[] parts = String.valueOf(request.header("Authorization")).strip().split("\\s+", 2);
+        String[] parts =
+                SPACES.split(String.valueOf(request.header("Authorization")).strip(), 2);
         if (!parts[0].equalsIgnoreCase("Basic")) {
             return null;
         }
@@ -25,7 +28,7 @@ record BasicCredentials(String user, String secret) {
             throw malformed();
         }
         // A secret has no line break, but "echo USER:SECRET | base64" adds one.
-        return new BasicCredentials(pair[0], pair[1].replaceFirst("\\r?\\n?\\z", ""));
+        return new BasicCredentials(pair[0], withoutSuffix(withoutSuffix(pair[1], "\n"), "\r"));
     }
 
     /**
@@ -35,6 +38,10 @@ record BasicCredentials(String user, String secret) {
     static boolean isAllowed(HttpRequest request) {
         return !request.forwardedProtocol().equals("http")
                 && (request.isHttps() || request.remoteAddress().getAddress().isLoopbackAddress());
+    }
+
+    private static String withoutSuffix(String text, String suffix) {
+        return text.endsWith(suffix) ? text.substring(0, text.length() - suffix.length()) : text;
     }
 
     private static String decode(String base64) {

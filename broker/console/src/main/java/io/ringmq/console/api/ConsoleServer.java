@@ -48,6 +48,16 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private static final int MAX_WAITING = 64;
 
     private static final long MAX_WAIT_MS = 5_000;
+
+    /**
+     * Small sends have threads of their own. They mostly wait for the ring, which replicates them together, and need little
+     * memory: with the queue there is one for each connection of the port, and their bodies take at most 4 MiB.
+     */
+    private static final int SENDERS = 64;
+
+    private static final int MAX_WAITING_SENDS = 192;
+    private static final int MAX_SMALL_SEND_BYTES = 16 << 10;
+    private static final String SEND_PATH = PREFIX + "actions/" + ApiRoutes.SEND;
     private static final String CONTENT_POLICY =
             "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -61,7 +71,8 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private final StaticPages pages = new StaticPages("/io/ringmq/console/web/");
     private final StaticPages description = new StaticPages("/io/ringmq/console/api/");
     private final ApiRoutes routes;
-    private final ThreadPoolExecutor workers;
+    private final ThreadPoolExecutor workers = pool("console", WORKERS, MAX_WAITING);
+    private final ThreadPoolExecutor senders = pool("console-send", SENDERS, MAX_WAITING_SENDS);
     private final WatchDispatcher watchers = new WatchDispatcher(ConsoleServer::busy, daemonThreads("console-watch"));
 
     private record Envelope(@Nullable Object data, long at, List<Text> missing) {}
@@ -82,12 +93,16 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         authenticator = new RequestAuthenticator(cluster, accounts, secureRandom);
         restarts = new RollingRestartRunner(cluster, directory.resolve("rolling-restart.json"));
         history = new ChartHistory(directory.resolve("console-history.json"));
-        workers = new ThreadPoolExecutor(
-                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), daemonThreads("console"));
-        workers.allowCoreThreadTimeOut(true);
         resizes = new TopicResizes(cluster);
         routes = new ApiRoutes(cluster, accounts, history, restarts, resizes);
         restarts.resume();
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threads, int maxWaiting) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(maxWaiting), daemonThreads(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static ThreadFactory daemonThreads(String name) {
@@ -129,11 +144,12 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
             return watchers.serve(data -> respond(request, data)).thenApply(ConsoleServer::withSecurityHeaders);
         }
         long receivedMs = cluster.uptimeMs();
+        boolean isSmallSend = request.path().equals(SEND_PATH) && request.body().length <= MAX_SMALL_SEND_BYTES;
         try {
             return CompletableFuture.supplyAsync(
                     () -> withSecurityHeaders(
                             cluster.uptimeMs() - receivedMs > MAX_WAIT_MS ? busy() : respond(request, data -> {})),
-                    workers);
+                    isSmallSend ? senders : workers);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(withSecurityHeaders(busy()));
         }
@@ -310,6 +326,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     public void close() {
         history.close();
         workers.shutdownNow();
+        senders.shutdownNow();
         watchers.close();
         restarts.close();
         resizes.close();

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class Parameters {
     private static final int MAX_TEXT = 4_096;
     private static final byte[] NO_JSON = {};
+    private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/json\\s*(;.*)?");
+    private static final Pattern DIGITS = Pattern.compile("-?\\d{1,19}");
     private static final List<String> UNAUDITED = List.of("secret", "body", "properties", "text", "base64");
 
     private final Map<?, ?> values;
@@ -60,7 +63,7 @@ final class Parameters {
         }
         // Forms cannot send this content type, and cross-origin scripts can only do so after a preflight, which is
         // never granted.
-        if (!String.valueOf(request.header("Content-Type")).matches("(?i)application/json\\s*(;.*)?")) {
+        if (!JSON_TYPE.matcher(String.valueOf(request.header("Content-Type"))).matches()) {
             throw new ApiException(415, Phrase.NOT_JSON.with());
         }
         if (!request.query().isEmpty()) {
@@ -197,7 +200,7 @@ final class Parameters {
     /** Returns a number that is written in digits alone, such as an offset or a version. */
     long number(String name, long min, long max) {
         String text = text(name);
-        if (text.matches("-?\\d{1,19}") && new BigInteger(text).bitLength() < Long.SIZE) {
+        if (DIGITS.matcher(text).matches() && new BigInteger(text).bitLength() < Long.SIZE) {
             long number = Long.parseLong(text);
             if (number >= min && number <= max) {
                 return number;

@@ -21,11 +21,13 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoint that sends a message with the user's permissions. It never creates a topic. Thread-safe. */
 final class SendEndpoint {
     private static final String PRODUCER_GROUP = "RINGMQ_CONSOLE";
+    private static final Pattern WHITESPACE = Pattern.compile("\\s");
 
     private final ClusterView cluster;
     private final UniqueMessageIds ids;
@@ -66,7 +68,7 @@ final class SendEndpoint {
         String id = ids.next();
         Command request = request(topic, id, params);
         List<String> rings = params.has("ring") ? List.of(params.text("ring")) : client.ringNames();
-        ApiException failure = client.topology().notFound("topic", topic);
+        ApiException failure = null;
         for (String ring : rings) {
             Reply reply = client.sendToLeader(ring, request).join();
             if (reply.succeeded()) {
@@ -80,7 +82,7 @@ final class SendEndpoint {
                 }
             }
         }
-        throw failure;
+        throw failure == null ? client.topology().notFound("topic", topic) : failure;
     }
 
     private Command request(String topic, String id, Parameters params) {
@@ -129,7 +131,7 @@ final class SendEndpoint {
         try {
             return params.choice("encoding", "text", "base64").equals("text")
                     ? body.getBytes(StandardCharsets.UTF_8)
-                    : Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+                    : Base64.getDecoder().decode(WHITESPACE.matcher(body).replaceAll(""));
         } catch (IllegalArgumentException e) {
             throw ApiException.badParameter("body", "is not Base64");
         }
