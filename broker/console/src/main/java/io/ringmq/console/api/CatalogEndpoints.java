@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoints that list and describe topics and groups, and that reset offsets. */
@@ -178,7 +179,8 @@ final class CatalogEndpoints {
 
     /**
      * Returns a topic or group with one page of its queues, which are ordered by ring. All rings report their queue
-     * counts first, and then the rings on the page return their queues.
+     * counts first, and then the rings on the page return their queues. The first ring's part of the page depends on no count,
+     * so it is asked once: a ring reads the index of every queue for each response.
      */
     private static <R extends ListRow<R>, Q, D> D detail(
             RequestScopedClient client,
@@ -192,19 +194,23 @@ final class CatalogEndpoints {
         Function<ByteBuffer, Detail<R, Q>> decode = body -> RecordJson.decode(body, Detail.class, rowType, queueType);
         int offset = offset(params);
         int end = offset + params.limit();
-        Map<String, Detail<R, Q>> sizes = client.requireFound(
-                client.queryLeaders(client.ringNames(), ring -> request.of(0, 0), decode), kind, params.text("name"));
+        List<String> rings = client.ringNames();
+        Function<String, Command> first =
+                ring -> ring.equals(rings.getFirst()) ? request.of(offset, end - offset) : request.of(0, 0);
+        Map<String, Detail<R, Q>> sizes =
+                client.requireFound(client.queryLeaders(rings, first, decode), kind, params.text("name"));
         Map<String, Command> slices = new HashMap<>();
         int total = 0;
         for (Map.Entry<String, Detail<R, Q>> ring : sizes.entrySet()) {
             int from = Math.max(0, offset - total);
             int to = Math.min(ring.getValue().total(), end - total);
-            if (from < to) {
+            if (from < to && !ring.getKey().equals(rings.getFirst())) {
                 slices.put(ring.getKey(), request.of(from, to - from));
             }
             total += ring.getValue().total();
         }
-        List<Q> queues = client.queryLeaders(slices.keySet(), slices::get, decode).values().stream()
+        List<Q> queues = Stream.of(sizes, client.queryLeaders(slices.keySet(), slices::get, decode))
+                .flatMap(details -> details.values().stream())
                 .flatMap(slice -> slice.queues().stream())
                 .toList();
         R row = sizes.values().stream()
