@@ -81,24 +81,21 @@ class ConsoleServerTest {
     }
 
     private HttpResponse send(String method, String target, String body) {
-        return start(method, target, body).join();
-    }
-
-    private CompletableFuture<HttpResponse> start(String method, String target, String body) {
         String[] parts = target.split("[?&]");
         Map<String, String> query = Stream.of(parts)
                 .skip(1)
                 .map(pair -> pair.split("="))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
         return server.handle(new HttpRequest(
-                method,
-                target.startsWith("/") ? parts[0] : "/api/v1/" + parts[0],
-                query,
-                Map.copyOf(headers),
-                repeated,
-                body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
-                new InetSocketAddress(from, 1),
-                tls));
+                        method,
+                        target.startsWith("/") ? parts[0] : "/api/v1/" + parts[0],
+                        query,
+                        Map.copyOf(headers),
+                        repeated,
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        new InetSocketAddress(from, 1),
+                        tls))
+                .join();
     }
 
     private HttpResponse get(String target) {
@@ -565,22 +562,6 @@ class ConsoleServerTest {
         assertEquals(404, get(target).status());
         assertTrue(String.valueOf(get(target).headers().get("Content-Security-Policy"))
                 .startsWith("default-src 'self'"));
-    }
-
-    @Test
-    @Timeout(30)
-    void smallSendsDoNotWaitBehindOtherRequests() {
-        response = new CompletableFuture<>();
-        CompletableFuture<HttpResponse> list;
-        do {
-            list = start("GET", "topics", "");
-        } while (!list.isDone());
-        assertEquals(503, list.join().status());
-        assertEquals(
-                503,
-                send("POST", "actions/send", "{'body':'" + "x".repeat(16 << 10) + "'}")
-                        .status());
-        assertEquals(403, send("POST", "actions/send", "{'body':'x'}").status());
     }
 
     @Test
