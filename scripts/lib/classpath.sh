@@ -144,8 +144,11 @@ run_java() {
 # JDK_JAVA_OPTIONS sets it.
 readonly RINGMQ_SERVER_OPTIONS="-XX:+ExitOnOutOfMemoryError -Dcom.google.protobuf.use_unsafe_pre22_gencode -Dio.netty.leakDetection.level=disabled -Djdk.serialFilter=!*"
 
-# The JVM options of the command line. Most of its runs end before the optimizing compiler could help.
-readonly RINGMQ_CLI_OPTIONS="-XX:TieredStopAtLevel=1 -Xms64m -Xmx512m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr -Xlog:disable -Dio.netty.leakDetection.level=disabled"
+# Most runs of the command line end before compiling pays, so its compilers wait for three to seven times the usual number of calls.
+readonly RINGMQ_CLI_COMPILERS="-XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=700 -XX:Tier3CompileThreshold=10000 -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2500 -XX:Tier4CompileThreshold=50000 -XX:Tier4BackEdgeThreshold=120000 -XX:InlineSmallCode=1000"
+
+# The JVM options of the command line. In a smaller young generation, the collector would copy the messages in flight many times.
+readonly RINGMQ_CLI_OPTIONS="$RINGMQ_CLI_COMPILERS -Xms160m -Xmn128m -Xmx512m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr -Xlog:disable -Dio.netty.leakDetection.level=disabled"
 
 command_line_path() {
   echo "$(echo "$1"/ringmq-*[0-9].jar):$1/lib/*"
