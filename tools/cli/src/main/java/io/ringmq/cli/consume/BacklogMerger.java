@@ -20,7 +20,7 @@ final class BacklogMerger {
     static final long MAX_HELD_BYTES = 32 << 20;
 
     /** The memory in bytes that a message uses in addition to its body and properties. */
-    private static final int OVERHEAD_BYTES = 256;
+    private static final long OVERHEAD_BYTES = 256;
 
     private final Map<MessageQueue, Long> ends;
 
