@@ -67,8 +67,8 @@ public final class Messages {
         Command request = Command.request(
                 RequestCode.QUERY_MESSAGE,
                 new QueryMessageHeader(topic, key, MAX_FOUND, fromMs, toMs, unique, null, null));
-        RingResults<Optional<List<StoredMessage>>> rings = cluster.each(
-                ring -> Topics.exists(ring, topic) ? Optional.of(search(ring, request)) : Optional.empty());
+        RingResults<Optional<List<StoredMessage>>> rings = cluster.each(ring ->
+                Optional.of(search(ring, request)).filter(found -> !found.isEmpty() || Topics.exists(ring, topic)));
         return RingResults.allFound(rings, "topic", topic).values().stream()
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(StoredMessage::storedAt).reversed())
