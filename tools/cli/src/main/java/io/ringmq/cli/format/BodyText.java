@@ -55,7 +55,7 @@ public final class BodyText {
             long word = (long) WORDS.get(body, i);
             // Tests eight bytes at once: subtracting 0x20 from a byte or adding 1 sets its top bit unless it is in
             // range.
-            if ((((word - 0x20 * EACH_BYTE) | (word + EACH_BYTE)) & (0x80 * EACH_BYTE)) != 0) {
+            if ((((word - 0x20 * EACH_BYTE) | (word + EACH_BYTE)) & (EACH_BYTE << 7)) != 0) {
                 return false;
             }
         }
