@@ -1,11 +1,14 @@
 package io.ringmq.console.api;
 
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.Phrase;
 import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.RowProperties;
 import io.ringmq.remoting.message.TopicNames;
+import io.ringmq.remoting.message.Utf8;
 import io.ringmq.server.http.HttpRequest;
 import io.ringmq.server.inspect.Queries;
 import io.ringmq.server.inspect.RecordJson;
@@ -76,8 +79,16 @@ final class Parameters {
                     request.body(),
                     nowMs);
         } catch (IllegalArgumentException e) {
-            throw ApiException.badParameter("body", "must be a JSON object");
+            throw ApiException.badParameter(
+                    "body",
+                    "the request as a whole must be one JSON object in UTF-8, with each member once" + positionOf(e));
         }
+    }
+
+    /** Returns where the parser has stopped. Its message could repeat a secret. */
+    private static String positionOf(IllegalArgumentException failure) {
+        JsonLocation at = failure.getCause() instanceof JsonProcessingException parser ? parser.getLocation() : null;
+        return at == null ? "" : "; see line " + at.getLineNr() + ", column " + Math.max(1, at.getColumnNr());
     }
 
     boolean has(String name) {
@@ -98,7 +109,14 @@ final class Parameters {
         if (value instanceof Map || value instanceof List || value.toString().length() > MAX_TEXT) {
             throw ApiException.badParameter(name, "must be one value of at most " + MAX_TEXT + " characters");
         }
-        return value.toString();
+        return wellFormed(name, value.toString());
+    }
+
+    private static String wellFormed(String name, String text) {
+        if (!Utf8.afterRoundTrip(text).equals(text)) {
+            throw ApiException.badParameter(name, "has half a surrogate pair, which UTF-8 cannot hold");
+        }
+        return text;
     }
 
     String text(String name) {
@@ -116,7 +134,7 @@ final class Parameters {
     /** Returns a non-empty string of any length and with any characters. */
     String content(String name) {
         if (values.get(name) instanceof String text && !text.isEmpty()) {
-            return text;
+            return wellFormed(name, text);
         }
         throw ApiException.badParameter(name, "must be a text that is not empty");
     }
@@ -135,17 +153,12 @@ final class Parameters {
         }
     }
 
-    /**
-     * Returns a string like {@link #content}, except that it may be empty and must be encodable in UTF-8 without loss.
-     */
+    /** Returns a string like {@link #content}, except that it may be empty. */
     String wellFormedText(String name) {
         if (!(values.get(name) instanceof String text)) {
             throw ApiException.badParameter(name, "must be a text");
         }
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw ApiException.badParameter(name, "has half a surrogate pair, which UTF-8 cannot hold");
-        }
-        return text;
+        return wellFormed(name, text);
     }
 
     /** Returns a parameter that is a table key. */

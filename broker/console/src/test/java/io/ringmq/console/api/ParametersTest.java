@@ -2,6 +2,7 @@ package io.ringmq.console.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.server.http.HttpRequest;
@@ -37,6 +38,23 @@ class ParametersTest {
         assertEquals("{\"价格\": 1.10}", of("{\"价格\": 1.10}").contentOrJson("p"));
         assertEquals("text", of("\"text\"").contentOrJson("p"));
         assertThrows(ApiException.class, () -> of("null").contentOrJson("p"));
+    }
+
+    @Test
+    void halfASurrogatePairIsRefusedInEveryText() {
+        String half = "\"a\\ud800\"";
+        assertThrows(ApiException.class, () -> of(half).contentOrJson("p"));
+        assertThrows(ApiException.class, () -> of(half).text("p"));
+        assertThrows(ApiException.class, () -> of("[" + half + "]").texts("p"));
+        assertThrows(ApiException.class, () -> of("{" + half + ":1}").pairs("p"));
+        assertEquals("[" + half + "]", of("[" + half + "]").contentOrJson("p"));
+    }
+
+    @Test
+    void malformedJsonIsNamedWithItsPosition() {
+        String error =
+                String.valueOf(assertThrows(ApiException.class, () -> of("1,")).getMessage());
+        assertTrue(error.contains("the request as a whole") && error.contains("line 1, column 8"), error);
     }
 
     private static Parameters of(String json) {

@@ -13,6 +13,7 @@ import io.ringmq.client.producer.Message;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.Priorities;
 import io.ringmq.remoting.message.PropertyNames;
+import io.ringmq.remoting.message.Utf8;
 import io.ringmq.server.value.NestedJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -223,17 +224,15 @@ public final class MessageJson {
     }
 
     private static ByteBuffer utf8(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i)) && !isInPair(text, i)) {
-                throw new IllegalArgumentException("body has half of a surrogate pair; put such bytes into bodyBase64");
-            }
-        }
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static boolean isInPair(String text, int index) {
-        return Character.isSupplementaryCodePoint(text.codePointAt(index))
-                || Character.isSupplementaryCodePoint(text.codePointBefore(index + 1));
+    private static String wellFormed(String what, String text) {
+        if (!Utf8.afterRoundTrip(text).equals(text)) {
+            throw new IllegalArgumentException(
+                    what + " has half of a surrogate pair, which UTF-8 cannot hold; only bodyBase64 takes any bytes");
+        }
+        return text;
     }
 
     private static ByteBuffer base64(String text) {
@@ -241,7 +240,8 @@ public final class MessageJson {
             return ByteBuffer.wrap(
                     Base64.getDecoder().decode(text.replace("\n", "").replace("\r", "")));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("bodyBase64 is no Base64: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "bodyBase64 is no Base64; use only letters, digits, + and /, and = at the end", e);
         }
     }
 
@@ -266,7 +266,7 @@ public final class MessageJson {
                 throw notAString("the property '" + TerminalText.truncate(name, MAX_NAME_CHARS) + "'");
             }
             if (value != JsonToken.VALUE_NULL) {
-                properties.put(name, json.getText());
+                properties.put(wellFormed("a property", name), wellFormed("a property", json.getText()));
             }
         }
     }
@@ -283,7 +283,7 @@ public final class MessageJson {
         if (!json.currentToken().isScalarValue() || json.currentToken() == JsonToken.VALUE_NULL) {
             throw notAString(what);
         }
-        return json.getText();
+        return wellFormed(what, json.getText());
     }
 
     private static IllegalArgumentException notAString(String what) {

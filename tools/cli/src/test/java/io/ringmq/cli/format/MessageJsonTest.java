@@ -144,6 +144,10 @@ class MessageJsonTest {
             {"body":"a","bodyBase64":""}            | both body and bodyBase64
             {"bodyBase64":"a?"}                     | no Base64
             {"body":"\\ud800"}                      | surrogate
+            {"body":"a","tag":"\\udc00"}            | surrogate
+            {"body":"a","keys":["\\ud800"]}         | surrogate
+            {"body":"a","properties":{"\\ud800":1}} | surrogate
+            {"body":"a","properties":{"p":"\\ud800"}} | surrogate
             {"body":"a","keys":["a b"]}             | has a space
             {"body":"a","keys":["a"],"key":"b "}    | key and keys differ
             {"body":"a","keys":[["a"]]}             | a key is not a string
