@@ -88,6 +88,7 @@ final class MappedChunks {
     }
 
     /** Mapping beyond the end would extend the file, so a truncation holds this lock too. */
+    @SuppressWarnings("MustBeClosedChecker") // The chunk closes its arena.
     private synchronized @Nullable Chunk mapIfAbsent(FileChannel file, long start) throws IOException {
         long bytes = Math.min(DiskFile.CACHED_CHUNK_BYTES, file.size() - start);
         if (bytes > 0 && !chunks.containsKey(start)) {

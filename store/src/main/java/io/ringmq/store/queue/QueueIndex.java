@@ -282,11 +282,8 @@ public final class QueueIndex {
 
     /** Like {@link #read(int, int, long, int)}, for a caller that knows the end of the queue. That saves a reader near the end a lookup. */
     public List<QueueEntry> read(int topicId, int queueId, long fromOffset, int maxEntries, long endOffset) {
-        if (fromOffset < 0 || maxEntries < 1) {
-            return List.of();
-        }
-        List<QueueEntry> entries = new ArrayList<>(Math.min(maxEntries, IndexPages.ENTRIES));
-        while (entries.size() < maxEntries) {
+        List<QueueEntry> entries = new ArrayList<>(Math.clamp(maxEntries, 0, IndexPages.ENTRIES));
+        while (fromOffset >= 0 && entries.size() < maxEntries) {
             long next = fromOffset + entries.size();
             if (next >= IndexPages.baseOf(endOffset)
                     || !pages.read(topicId, queueId, next, maxEntries - entries.size(), entries)) {

@@ -31,7 +31,13 @@ final class LastWrites {
         void change(Family family, byte[] key, byte @Nullable [] value);
     }
 
-    private record Key(Family family, ByteBuffer bytes) {}
+    private record Key(Family family, ByteBuffer bytes) {
+
+        @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole array.
+        byte[] array() {
+            return bytes.array();
+        }
+    }
 
     LastWrites(Target target) {
         this.target = target;
@@ -52,7 +58,7 @@ final class LastWrites {
 
     /** Passes all held changes on. Call it before a change that they must precede, and before the batch is written. */
     void drain() {
-        changes.forEach((key, value) -> target.change(key.family, key.bytes.array(), value));
+        changes.forEach((key, value) -> target.change(key.family, key.array(), value));
         changes.clear();
         bytes = 0;
     }
