@@ -238,11 +238,7 @@ class OffsetHandlersTest {
 
     @Test
     void searchesThatNoLaterMessageCanChangeShareARecentBarrier() {
-        long startMs = ring.timer.millis();
-        for (int i = 0; i < 3; i++) {
-            ring.send("t", "a", "");
-            ring.timer.advance(1_000);
-        }
+        long startMs = sendThreeASecondApart();
         assertOffset(1, search(startMs + 1, BoundaryType.LOWER));
         ((SoloRaftGroup) ring.group()).depose();
         assertOffset(1, search(startMs + 1, BoundaryType.LOWER));
@@ -255,13 +251,19 @@ class OffsetHandlersTest {
 
     @Test
     void aSearchByTimeSeesADeletionThatAnotherLeaderHasCommitted() {
+        long startMs = sendThreeASecondApart();
+        ((SoloRaftGroup) ring.group()).lagBehind(List.of(Records.deleteTopic("t")));
+        search(startMs + 1, BoundaryType.LOWER).response(ResponseCode.TOPIC_NOT_EXIST);
+    }
+
+    /** Returns the store time of the first message. */
+    private long sendThreeASecondApart() {
         long startMs = ring.timer.millis();
         for (int i = 0; i < 3; i++) {
             ring.send("t", "a", "");
             ring.timer.advance(1_000);
         }
-        ((SoloRaftGroup) ring.group()).lagBehind(List.of(Records.deleteTopic("t")));
-        search(startMs + 1, BoundaryType.LOWER).response(ResponseCode.TOPIC_NOT_EXIST);
+        return startMs;
     }
 
     private Reply bound(int code) {
