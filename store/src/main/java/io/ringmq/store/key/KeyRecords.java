@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  *  offset  size  field                         offset  size  field
  *  0       4     GiB of the log                0       4     GiB of the log, plus 2^31
  *  4       1     first byte of the hashes      4       2     first 12 bits of the hashes
- *  5       8     offset of the first message   6       8     offset of the first message
+ *  5       8     offset of the first message   6       8     2^63 - 1, minus that offset
  * </pre>
+ *
+ * <p>The merged records of a bucket sort newest first, because RocksDB scans faster forwards than backwards.
  *
  * <p>One thread coalesces, one thread at a time merges or trims, and any thread may search.
  */
@@ -93,15 +95,17 @@ final class KeyRecords {
         long coalescedFrom = mergedTo;
         for (long gib : gibs.headSet(query.beforeOffset() >> GIB_SHIFT, true).descendingSet()) {
             if (coalescedFrom < coalescedTo && gib >= coalescedFrom >> GIB_SHIFT) {
-                find(coalescedKey(gib, first, coalescedFrom), coalescedKey(gib, first, coalescedTo), query, found);
+                KeyRange coalesced =
+                        KeyRange.of(coalescedKey(gib, first, coalescedFrom), coalescedKey(gib, first, coalescedTo));
+                find(coalesced, StateStore.Direction.DESCENDING, query, found);
             }
-            find(mergedKey(gib, bucket, 0), mergedKey(gib, bucket, Long.MAX_VALUE), query, found);
+            find(merged(gib, bucket, 1), StateStore.Direction.ASCENDING, query, found);
         }
     }
 
-    private void find(byte[] from, byte[] to, KeyQuery query, KeyMatches found) {
+    private void find(KeyRange records, StateStore.Direction newestFirst, KeyQuery query, KeyMatches found) {
         if (!found.isFull()) {
-            store.scan(Family.KEY_INDEX, KeyRange.of(from, to), StateStore.Direction.DESCENDING, (key, value) -> {
+            store.scan(Family.KEY_INDEX, records, newestFirst, (key, value) -> {
                 KeyRun.find(value, query, found);
                 return !found.isFull();
             });
@@ -225,9 +229,8 @@ final class KeyRecords {
                 int bucket = first * BUCKETS_PER_BYTE;
                 KeyRange coalesced =
                         KeyRange.of(coalescedKey(gib, first, firstBase), coalescedKey(gib, first, toOffset));
-                KeyRange merged = KeyRange.of(mergedKey(gib, bucket, 0), mergedKey(gib, bucket + BUCKETS_PER_BYTE, 0));
                 filter(coalesced, fromOffset, toOffset, isKept);
-                filter(merged, fromOffset, toOffset, isKept);
+                filter(merged(gib, bucket, BUCKETS_PER_BYTE), fromOffset, toOffset, isKept);
             }
         }
     }
@@ -271,11 +274,16 @@ final class KeyRecords {
                 .array();
     }
 
+    private static KeyRange merged(long gib, int firstBucket, int buckets) {
+        return KeyRange.of(
+                mergedKey(gib, firstBucket, Long.MAX_VALUE), mergedKey(gib, firstBucket + buckets, Long.MAX_VALUE));
+    }
+
     private static byte[] mergedKey(long gib, int bucket, long base) {
         return ByteBuffer.allocate(Integer.BYTES + Short.BYTES + Long.BYTES)
                 .putInt(MERGED | (int) gib)
                 .putShort((short) bucket)
-                .putLong(base)
+                .putLong(Long.MAX_VALUE - base)
                 .array();
     }
 }
