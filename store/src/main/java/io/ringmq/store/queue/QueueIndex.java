@@ -131,6 +131,15 @@ public final class QueueIndex {
                 + IndexRecord.decode(0, record.value()).size();
     }
 
+    private @Nullable StateEntry recordOf(int topicId, int queueId, long offset) {
+        return store.floor(Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, offset), IndexKeys.QUEUE_BYTES);
+    }
+
+    /** Returns the size of a queue's counted messages before one of its messages, or {@link #UNCOUNTED} if that message is not counted. */
+    public long bytesBefore(int topicId, int queueId, long offset) {
+        return bytesBefore(recordOf(topicId, queueId, offset), offset);
+    }
+
     /** Returns the size of a queue's counted messages before an offset in a record or at its end, or {@link #UNCOUNTED}. */
     private static long bytesBefore(@Nullable StateEntry record, long offset) {
         if (record == null) {
@@ -152,18 +161,9 @@ public final class QueueIndex {
         if (from >= to) {
             return 0;
         }
-        long before = bytesBefore(
-                store.floor(Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, from), IndexKeys.QUEUE_BYTES), from);
+        long before = bytesBefore(topicId, queueId, from);
         if (before != UNCOUNTED) {
-            return Math.max(
-                    0,
-                    bytesBefore(
-                                    store.floor(
-                                            Family.QUEUE_INDEX,
-                                            IndexKeys.of(topicId, queueId, to - 1),
-                                            IndexKeys.QUEUE_BYTES),
-                                    to)
-                            - before);
+            return Math.max(0, bytesBefore(recordOf(topicId, queueId, to - 1), to) - before);
         }
         long stride = Math.max(SAMPLE_MESSAGES, (to - from + SAMPLES - 1) / SAMPLES);
         double bytes = 0;
@@ -444,8 +444,7 @@ public final class QueueIndex {
         }
 
         private @Nullable QueueEntry lookUpRecord(long offset) {
-            StateEntry found =
-                    store.floor(Family.QUEUE_INDEX, IndexKeys.of(topicId, queueId, offset), IndexKeys.QUEUE_BYTES);
+            StateEntry found = recordOf(topicId, queueId, offset);
             if (found == null) {
                 return null;
             }

@@ -274,10 +274,7 @@ public final class QueueStore implements QueueView {
     /** Returns the size of a queue's messages from an offset on, as far as this replica has them in its log and its packs. */
     public long bytesFrom(String topic, int queueId, long offset) {
         StoredQueue queue = find(topic, queueId);
-        return queue == null
-                ? 0
-                : index.bytesBetween(
-                        queue.topic().id(), queueId, Math.max(offset, firstInLog(queue)), queue.maxOffset());
+        return queue == null ? 0 : queue.bytesFrom(Math.max(offset, firstInLog(queue)), index);
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.ringmq.broker.state;
 
 import io.ringmq.store.queue.IndexedMessage;
+import io.ringmq.store.queue.QueueIndex;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The start and end offsets of one queue. Only the apply thread may call methods other than {@link #maxOffset}, {@link
- * #pendingMaxOffset}, {@link #firstOffset} and {@link #start}.
+ * #pendingMaxOffset}, {@link #firstOffset}, {@link #bytesFrom} and {@link #start}.
  */
 final class StoredQueue {
 
@@ -21,6 +23,8 @@ final class StoredQueue {
     private volatile long firstOffset;
     private volatile long maxOffset;
     private volatile long pendingMaxOffset;
+    private volatile long readableBytes;
+    private volatile @Nullable Measured measured;
     private volatile Start start = AT_ZERO;
     private boolean changedInRun;
 
@@ -31,6 +35,9 @@ final class StoredQueue {
      * @param minOffset the offset of the first message after it, or the end of the queue at that time if there was none
      */
     record Start(long logStart, long minOffset) {}
+
+    /** The size of the counted messages before an offset. */
+    private record Measured(long offset, long bytesBefore) {}
 
     StoredQueue(Topic topic, int queueId) {
         this.topic = topic;
@@ -48,6 +55,7 @@ final class StoredQueue {
     /** Sets the end of a queue as loaded from the store. */
     void restore(long loadedOffset, long loadedBytes) {
         countedBytes = loadedBytes;
+        readableBytes = loadedBytes;
         nextOffset = loadedOffset;
         maxOffset = loadedOffset;
     }
@@ -118,7 +126,24 @@ final class StoredQueue {
     /** Makes the messages of the run visible to readers. */
     void publish() {
         changedInRun = false;
+        readableBytes = countedBytes;
         maxOffset = nextOffset;
+    }
+
+    /** Returns the size of the readable messages from an offset on. A list of topics asks for the same offset repeatedly, so the last one is cached. */
+    long bytesFrom(long offset, QueueIndex index) {
+        long end = maxOffset;
+        if (offset >= end) {
+            return 0;
+        }
+        Measured known = measured;
+        if (known == null || known.offset != offset) {
+            known = new Measured(offset, index.bytesBefore(topic.id(), queueId, offset));
+            measured = known;
+        }
+        return known.bytesBefore == QueueIndex.UNCOUNTED
+                ? index.bytesBetween(topic.id(), queueId, offset, end)
+                : readableBytes - known.bytesBefore;
     }
 
     /** Returns the offset after the last readable message. */
