@@ -11,7 +11,7 @@ classes_of() {
     upgrades) echo UpgradeIT ;;
     backup) echo BackupIT BackupFaultsIT RestoreRateIT SecondSiteIT S3StoresIT ArchiveIT ArchiveDrainIT BacklogIT ;;
     migration) echo MigrationIT LargeMigrationIT BesideApacheIT SdkInteropIT ApacheLiteTopicsIT LiteRateIT ;;
-    matrix) echo ClientMatrixIT GrpcFaultsIT GrpcTransfersIT LiteFaultsIT ;;
+    matrix) echo ClientMatrixIT WatchQueuesIT GrpcFaultsIT GrpcTransfersIT LiteFaultsIT ;;
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
     security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT BasicAuthenticationIT ;;

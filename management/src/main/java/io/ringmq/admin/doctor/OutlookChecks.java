@@ -50,17 +50,40 @@ final class OutlookChecks {
                             waiting.transactions(),
                             "age",
                             Duration.ofMillis(waiting.waitedMs()))));
-            if (outlook.stockClients()
+            if (outlook.leads()
                     && !outlook.oneAddress()
                     && outlooks.stream()
                                     .filter(other -> other.ring().equals(timed.ring()))
                                     .count()
                             > 1) {
-                found.add(Cause.NO_ONE_ADDRESS.with("ring", timed.ring()));
+                found.addAll(pauses(timed.ring(), outlook));
             }
         }
         clocks(outlooks).ifPresent(found::add);
         return found;
+    }
+
+    /** A leader of release 0.4.0 names no applications, and all its stock clients pause. */
+    private static List<Draft> pauses(String ring, Outlook outlook) {
+        List<Outlook.Pause> pauses = outlook.pauses();
+        List<Draft> found = new ArrayList<>();
+        if (pauses == null ? outlook.stockClients() : !pauses.isEmpty()) {
+            found.add(Cause.NO_ONE_ADDRESS.with("ring", ring));
+        }
+        Stream.ofNullable(pauses)
+                .flatMap(List::stream)
+                .forEach(pause -> found.add(causeOf(pause.kind()).with("group", pause.group())));
+        return found;
+    }
+
+    private static Cause causeOf(Outlook.Pause.Kind kind) {
+        return switch (kind) {
+            case NO_WATCH_QUEUES -> Cause.PAUSE_NO_WATCH_QUEUES;
+            case OLD_CONSUMER -> Cause.PAUSE_OLD_CONSUMER;
+            case CONSUMER -> Cause.PAUSE_CONSUMER;
+            case OLD_PRODUCER -> Cause.PAUSE_OLD_PRODUCER;
+            case PRODUCER -> Cause.PAUSE_PRODUCER;
+        };
     }
 
     static Optional<Draft> usage(Usage usage, Cause nearlyFull, Cause fills) {

@@ -369,8 +369,33 @@ public enum Cause {
             ""),
     NO_ONE_ADDRESS(
             WARNING,
-            "Ring {ring} has stock remoting clients but no single address, so they pause for up to 30 s when its leader fails.",
+            "Ring {ring} has stock remoting clients that pause for up to 30 s when its leader fails, and no single address.",
             "Put a load balancer or a floating address in front of the ring; see 'One address' in the manual.",
+            ""),
+    PAUSE_NO_WATCH_QUEUES(
+            INFO,
+            "The consumers of {group} would pause for up to 30 s after a failover, because the ring gives them no watch queues.",
+            "Switch them on. After an upgrade, the ring must also be finalized.",
+            "ringmq setting change watchQueues=true"),
+    PAUSE_OLD_CONSUMER(
+            INFO,
+            "The consumers of {group} would pause for up to 30 s after a failover, because of their client's release.",
+            "Use rocketmq-client 4.9.8, or 5.1 or later.",
+            ""),
+    PAUSE_CONSUMER(
+            INFO,
+            "The consumers of {group} would pause for up to 30 s after a failover. Only Java push consumers that are not ordered, and have default settings, follow a new leader.",
+            "Call setPollNameServerInterval(1000) in a Java client, or give the ring one address, which also helps when the leader freezes.",
+            ""),
+    PAUSE_OLD_PRODUCER(
+            INFO,
+            "The sends of producer group {group} would fail for up to 30 s after a failover, because of its client's release.",
+            "Use rocketmq-client 4.9.8, or 5.1 or later.",
+            ""),
+    PAUSE_PRODUCER(
+            INFO,
+            "The sends of producer group {group} could fail for up to 30 s after a failover, because they go to an ordered topic, are one-way, or do not come from Java.",
+            "Call setPollNameServerInterval(1000) in a Java client, or give the ring one address.",
             ""),
     OPEN_TO_OTHERS(WARNING, "Node {node} is not secured: {detail}", "Turn on TLS and access control.", ""),
     ZONES_UNKNOWN(

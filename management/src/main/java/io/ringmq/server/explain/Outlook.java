@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if the lists of backlogs lack groups, for lack of time or space
  * @param storage only from the leader, and null from release 0.4.0
  * @param unchecked only from the leader, if there are any
+ * @param pauses the applications that would wait for their route poll after a failover; only from the leader, and null from release 0.4.0
  */
 public record Outlook(
         String node,
@@ -31,7 +32,8 @@ public record Outlook(
         List<String> connected,
         boolean complete,
         @Nullable Storage storage,
-        @Nullable Unchecked unchecked) {
+        @Nullable Unchecked unchecked,
+        @Nullable List<Pause> pauses) {
 
     /** The most groups in each list. */
     public static final int MAX_GROUPS = 20;
@@ -70,6 +72,23 @@ public record Outlook(
 
     /** The transactions of the producer group whose check has waited longest for a producer. */
     public record Unchecked(String group, String topic, long transactions, long waitedMs) {}
+
+    /** A consumer group or a producer group that would wait for its route poll after a failover. */
+    public record Pause(String group, Kind kind) {
+        /** The kinds of such applications, by their shortest cure. */
+        public enum Kind {
+            /** Push consumers that lack watch queues only because the ring has none. */
+            NO_WATCH_QUEUES,
+            /** Push consumers whose release of the Java client gets no watch queues. */
+            OLD_CONSUMER,
+            /** Consumers that no watch queue can help, such as ordered ones. */
+            CONSUMER,
+            /** Producers whose release of the Java client gets no standby name. */
+            OLD_PRODUCER,
+            /** Producers that no standby name can help, such as those that send by key. */
+            PRODUCER
+        }
+    }
 
     /** Why the sends to a topic are refused. */
     public record Refusal(String topic, String reason) {}

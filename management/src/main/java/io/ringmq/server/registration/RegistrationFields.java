@@ -6,6 +6,8 @@ import io.ringmq.remoting.protocol.HeaderWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,8 @@ public final class RegistrationFields {
     private static final String EXTERNAL_ADDRESS = "externalAddress";
     private static final String EXTERNAL_RING_ADDRESS = "externalRingAddress";
     private static final String SAME_EXTERNAL_ADDRESS = "sameExternalAddressAs";
+    private static final String SILENT_FOLLOWERS = "silentFollowers";
+    private static final int MAX_SILENT_FOLLOWERS = 8;
     private static final String SEPARATOR = "\n";
 
     private RegistrationFields() {}
@@ -149,6 +153,27 @@ public final class RegistrationFields {
     /** Returns the term that {@link #superseding} added, or 0 for any other registration. */
     public static long supersededTerm(Command registration) {
         return new HeaderReader(registration).number(SUPERSEDES, 0);
+    }
+
+    /** Adds the broker ids of the followers that do not respond to a leader to its registration. */
+    public static Command withSilentFollowers(Command registration, Set<Long> brokerIds) {
+        return brokerIds.isEmpty()
+                ? registration
+                : registration.withField(
+                        SILENT_FOLLOWERS,
+                        brokerIds.stream().sorted().map(String::valueOf).collect(Collectors.joining(SEPARATOR)));
+    }
+
+    /** Returns the ids that {@link #withSilentFollowers} added. */
+    public static Set<Long> silentFollowers(Command registration) {
+        return registration
+                .fields()
+                .getOrDefault(SILENT_FOLLOWERS, "")
+                .lines()
+                .limit(MAX_SILENT_FOLLOWERS)
+                .filter(id -> id.matches("[0-9]{1,18}"))
+                .map(Long::valueOf)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Adds the node's Raft address to a registration. */

@@ -94,6 +94,11 @@ public final class LiveKeys {
             "Most bytes of messages in the answer to a pull of a stock client, but for a single larger one.",
             text -> (int) SettingKey.within(ByteSize.parse(text), 1 << 10, 1 << 20));
 
+    public static final SettingKey<Boolean> WATCH_QUEUES = SettingKey.flag(
+            "watchQueues",
+            true,
+            "Whether stock push consumers get [watch queues](compatibility.md#watch-queues), by which they follow a new leader within seconds.");
+
     public static final List<SettingKey<?>> ALL = List.of(
             FILE_RESERVED_TIME,
             DEFAULT_TOPIC_RETENTION,
@@ -106,7 +111,8 @@ public final class LiveKeys {
             GROUP_EXPIRY_SEC,
             TRANSACTION_CHECK_INTERVAL_MS,
             PULL_MESSAGES,
-            PULL_BYTES);
+            PULL_BYTES,
+            WATCH_QUEUES);
 
     private LiveKeys() {}
 

@@ -70,6 +70,10 @@ class DoctorTest {
 
         long clockOffsetMs;
         boolean oneAddress = true;
+
+        @Nullable
+        List<Outlook.Pause> pauses;
+
         Usage disk = new Usage("disk", 10, 100, null);
         List<Usage> budgets = List.of(new Usage("topics", 10, 100, null));
         List<Expiring> expiring = List.of();
@@ -142,7 +146,8 @@ class DoctorTest {
                                     List.of(),
                                     true,
                                     number == 0 ? storage : null,
-                                    unchecked));
+                                    unchecked,
+                                    pauses));
         }
     }
 
@@ -305,6 +310,15 @@ class DoctorTest {
         nodes.get(1).clockOffsetMs = 3_000;
         nodes.forEach(node -> node.oneAddress = false);
         assertFinds("backlog-expires", "clocks-apart", "no-one-address");
+    }
+
+    @Test
+    void onlyApplicationsThatWouldPauseNeedOneAddress() {
+        nodes.forEach(node -> node.oneAddress = false);
+        nodes.get(0).pauses = List.of();
+        assertFinds();
+        nodes.get(0).pauses = List.of(new Outlook.Pause("billing", Outlook.Pause.Kind.OLD_CONSUMER));
+        assertFinds("no-one-address", "pause-old-consumer");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.HandlerTable;
 import io.ringmq.remoting.transport.RequestHandler;
+import io.ringmq.remoting.transport.Responder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,10 +38,14 @@ public final class NameserverHandlers {
     }
 
     private static void add(HandlerTable.Builder table, RouteHandlers internal, RouteHandlers external) {
+        Function<Responder, RouteHandlers> side =
+                responder -> responder.connection().isExternal() ? external : internal;
         Function<BiFunction<RouteHandlers, Command, Command>, RequestHandler> bySide =
-                handler -> (request, responder) -> responder.reply(
-                        handler.apply(responder.connection().isExternal() ? external : internal, request));
-        table.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, bySide.apply(RouteHandlers::route))
+                handler -> (request, responder) -> responder.reply(handler.apply(side.apply(responder), request));
+        table.on(
+                        RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                        (request, responder) ->
+                                responder.reply(side.apply(responder).route(request, responder.connection())))
                 .on(RequestCode.GET_BROKER_MEMBER_GROUP, bySide.apply(RouteHandlers::members))
                 .on(RequestCode.GET_BROKER_CLUSTER_INFO, bySide.apply(RouteHandlers::clusterInfo))
                 .on(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, bySide.apply(RouteHandlers::allTopics))

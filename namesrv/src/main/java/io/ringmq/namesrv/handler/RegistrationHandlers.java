@@ -278,7 +278,8 @@ final class RegistrationHandlers {
                 header.enableActingMaster(),
                 TopicPart.of(request),
                 RegistrationFields.supersededTerm(request),
-                RegistrationFields.node(request));
+                RegistrationFields.node(request),
+                RegistrationFields.silentFollowers(request));
     }
 
     /**

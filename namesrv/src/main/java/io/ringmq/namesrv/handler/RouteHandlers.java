@@ -27,16 +27,19 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.CommandCodec;
 import io.ringmq.remoting.protocol.CommandException;
-import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.remoting.transport.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,10 +49,6 @@ import org.jspecify.annotations.Nullable;
 final class RouteHandlers {
     /** The version code of release 4.9.4, the first whose clients read standard JSON. */
     private static final int FIRST_VERSION_WITH_STANDARD_JSON = 401;
-
-    private static final int V4_9_5 = 403;
-    private static final int V5_0_0 = 413;
-    private static final int V5_1_0 = 433;
 
     private static final long MAX_LIST_BYTES = CommandCodec.MAX_FRAME_BYTES - 1024;
 
@@ -62,6 +61,13 @@ final class RouteHandlers {
     private final KnownRosters rosters;
     private final KvStore settings;
 
+    /**
+     * The connections that have asked for the route of a retry topic. Only these get watch queues: a consumer asks twice when it starts, and a
+     * tool takes its list of queues from its first request.
+     */
+    private final Set<Connection> askedForRetryTopic =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     RouteHandlers(Supplier<RouteTable> routes, KnownRosters rosters, KvStore settings) {
         this.rosters = rosters;
         this.routes = routes;
@@ -69,8 +75,10 @@ final class RouteHandlers {
     }
 
     /** Returns the route of a topic, in the JSON dialect that the client's release reads. */
-    Command route(Command request) {
+    Command route(Command request, Connection connection) {
         GetRouteInfoHeader header = GetRouteInfoHeader.parse(request);
+        boolean sendsBrokerName = BrokerNames.areSentBy(request.language(), request.version());
+        boolean isRepeated = TopicNames.isRetry(header.topic()) && !askedForRetryTopic.add(connection);
         boolean clientFindsLeaders = LeaderFields.requestsPlainRoute(request);
         RouteTable table = tableFor(header.topic(), clientFindsLeaders);
         List<TopicLocation> locations =
@@ -82,10 +90,15 @@ final class RouteHandlers {
                             + ". No broker has it: create it, or allow brokers to create topics on first use.");
         }
         Optional<String> order = settings.current().get(KvHandlers.ORDER_TOPIC_CONFIG, header.topic());
-        boolean plain = order.isPresent() || clientFindsLeaders || !sendsBrokerName(request);
+        boolean plain = order.isPresent() || clientFindsLeaders || !sendsBrokerName;
         List<TopicLocation> written = plain ? locations : table.routeWithStandbys(header.topic());
+        Stream<TopicLocation> watched = LeaderFields.requestsWatchQueues(request) || (isRepeated && !plain)
+                ? table.watchQueues(header.topic()).stream()
+                : Stream.empty();
         TopicRoute route = written.equals(locations)
-                ? plainRoute(order.orElse(null), locations)
+                ? plainRoute(
+                        order.orElse(null),
+                        Stream.concat(locations.stream(), watched).toList())
                 : withStandbys(locations, written);
         Command response = clientFindsLeaders
                 ? successWithApacheBrokers(request, locations.stream().map(TopicLocation::brokers))
@@ -245,15 +258,6 @@ final class RouteHandlers {
         return success(request).withBody(new TopicList(List.copyOf(topics), null).encode());
     }
 
-    /**
-     * Returns whether the client includes the broker name when it sends a message. Without it, a send cannot
-     * distinguish queue 0 of a ring from queue 0 of its standby name.
-     */
-    private static boolean sendsBrokerName(Command request) {
-        int version = request.version();
-        return request.language() == Language.JAVA && (version >= V5_1_0 || (version >= V4_9_5 && version < V5_0_0));
-    }
-
     /** Returns the JSON style for the response to a request. */
     private static JsonStyle style(Command request, boolean acceptsStandardOnly) {
         return acceptsStandardOnly || request.version() >= FIRST_VERSION_WITH_STANDARD_JSON
@@ -281,6 +285,6 @@ final class RouteHandlers {
                 location.queues().readQueues(),
                 location.queues().writeQueues(),
                 location.queues().permissions(),
-                location.queues().sysFlag());
+                location.queues().sysFlag() & ~RingFlags.WATCH);
     }
 }

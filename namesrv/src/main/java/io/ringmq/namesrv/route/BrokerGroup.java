@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 record BrokerGroup(
         String brokerName, String cluster, BrokerGroupMembers members, PublishedTopics topics, long lastChangeMs) {
 
+    private static final long WATCH_ID = 1;
+
     static BrokerGroup unknown(BrokerIdentity broker, long nowMs) {
         return new BrokerGroup(
                 broker.brokerName(), broker.cluster(), BrokerGroupMembers.NONE, PublishedTopics.NONE, nowMs);
@@ -120,6 +122,16 @@ record BrokerGroup(
     /** Returns the standby name and its follower, if there is one. */
     Optional<BrokerAddresses> standby() {
         return hasStandbyName() ? members.standby().map(this::standbyAt) : Optional.empty();
+    }
+
+    /** Returns the watch name and its follower, if there is one. The follower must not have the leader's id. */
+    Optional<BrokerAddresses> watch() {
+        return standby()
+                .map(standby -> new BrokerAddresses(
+                        cluster,
+                        BrokerNames.watch(brokerName),
+                        new TreeMap<>(
+                                Map.of(WATCH_ID, standby.byId().firstEntry().getValue()))));
     }
 
     private boolean hasStandbyName() {

@@ -188,12 +188,13 @@ record BrokerGroupMembers(
     }
 
     /**
-     * Returns the address of the live follower that serves the standby name. Followers that offer to be the standby are
+     * Returns the address of the live follower that serves the standby and watch names, and that its leader hears. Followers that offer to be the standby are
      * preferred. The lowest id wins, so that the choice rarely changes.
      */
     Optional<String> standby() {
         List<String> followers = addressById().entrySet().stream()
                 .filter(entry -> entry.getKey() != BrokerIdentity.LEADER_ID)
+                .filter(entry -> leader == null || !leader.silentFollowers().contains(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
         Optional<String> willing = followers.stream().filter(this::mayBeStandby).findFirst();

@@ -2,6 +2,7 @@ package io.ringmq.namesrv.route;
 
 import io.ringmq.server.registration.RegistrationFields.TopicPart;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A broker's registration, which it sends at startup, on every leader change and every 30 s.
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param part the part of the broker's topics that this registration carries
  * @param supersededTerm a higher term that the leader has verified its ring never had, or 0
  * @param node distinguishes processes that register the same address; empty if the broker does not send it
+ * @param silentFollowers from a leader, the broker ids of the followers that do not respond to it
  */
 public record BrokerRegistration(
         BrokerIdentity broker,
@@ -24,7 +26,8 @@ public record BrokerRegistration(
         boolean mayBeStandby,
         TopicPart part,
         long supersededTerm,
-        String node) {
+        String node,
+        Set<Long> silentFollowers) {
 
     /** Creates a registration that carries all topics, as sent by brokers that do not support parts. */
     public BrokerRegistration(
@@ -33,7 +36,7 @@ public record BrokerRegistration(
             Map<String, TopicQueues> topics,
             String connectionId,
             boolean mayBeStandby) {
-        this(broker, version, topics, connectionId, mayBeStandby, TopicPart.ALL_TOPICS, 0, "");
+        this(broker, version, topics, connectionId, mayBeStandby, TopicPart.ALL_TOPICS, 0, "", Set.of());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ringmq.namesrv.route;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the value from its last registration
  * @param duplicateNode another node that has recently registered the same address, or null
  * @param foreign see {@link BrokerRegistration#isApacheBroker}
+ * @param silentFollowers the value from its last registration
  */
 record RegisteredBroker(
         BrokerIdentity broker,
@@ -21,7 +23,8 @@ record RegisteredBroker(
         boolean mayBeStandby,
         String node,
         @Nullable DuplicateNode duplicateNode,
-        boolean foreign) {
+        boolean foreign,
+        Set<Long> silentFollowers) {
     /** The heap size of a replica and its share of a group, excluding the characters of their strings. */
     private static final int BASE_HEAP_BYTES = 800;
 
@@ -49,7 +52,8 @@ record RegisteredBroker(
                 registration.mayBeStandby(),
                 registration.node(),
                 before == null ? null : before.duplicateOf(registration, nowMs),
-                registration.isApacheBroker());
+                registration.isApacheBroker(),
+                registration.silentFollowers());
     }
 
     private @Nullable DuplicateNode duplicateOf(BrokerRegistration next, long nowMs) {
@@ -77,12 +81,20 @@ record RegisteredBroker(
 
     RegisteredBroker withHeartbeat(String overConnectionId, long nowMs) {
         return new RegisteredBroker(
-                broker, version, overConnectionId, nowMs, mayBeStandby, node, duplicateNode, foreign);
+                broker, version, overConnectionId, nowMs, mayBeStandby, node, duplicateNode, foreign, silentFollowers);
     }
 
     RegisteredBroker fromOutside() {
         return new RegisteredBroker(
-                broker.fromOutside(), version, connectionId, lastSeenMs, mayBeStandby, node, duplicateNode, foreign);
+                broker.fromOutside(),
+                version,
+                connectionId,
+                lastSeenMs,
+                mayBeStandby,
+                node,
+                duplicateNode,
+                foreign,
+                silentFollowers);
     }
 
     boolean isExpired(long nowMs) {

@@ -49,6 +49,8 @@ public final class RouteTable {
      */
     private static final int REPLICA_RESERVE_DIVISOR = 16;
 
+    private static final int MAX_WATCH_QUEUES = 16_384;
+
     private final SortedMap<String, BrokerGroup> groups;
     private final FormerRings former;
     private final long maxBytes;
@@ -310,6 +312,29 @@ public final class RouteTable {
                                 : group.withStandby(queues(group, topic), serving.size() == 1))
                         .stream())
                 .toList();
+    }
+
+    /**
+     * Returns the watch queues of a retry topic (docs/adr/0076), if a ring has asked for them. The last such ring serves them, so that clients
+     * allocate the real queues first. There are so many that the members who get the real queues also get a watch queue.
+     */
+    public Optional<TopicLocation> watchQueues(String topic) {
+        List<BrokerGroup> serving = TopicNames.isRetry(topic) ? serving(topic) : List.of();
+        long realQueues = serving.stream()
+                .mapToLong(group -> queues(group, topic).readQueues())
+                .sum();
+        return serving.reversed().stream()
+                .flatMap(group -> {
+                    int count = Math.clamp(
+                            RingFlags.watchedMembers(queues(group, topic).sysFlag()) * realQueues, 0, MAX_WATCH_QUEUES);
+                    TopicQueues watched = new TopicQueues(count, 0, TopicQueues.READ, 0);
+                    return group
+                            .watch()
+                            .filter(any -> count > 0)
+                            .map(name -> new TopicLocation(name, watched))
+                            .stream();
+                })
+                .findFirst();
     }
 
     private List<BrokerGroup> serving(String topic) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.namesrv.route.RegistrationResult.Refusal;
+import io.ringmq.remoting.cluster.RingFlags;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,37 @@ class RouteTableTest {
         table = table.heartbeat("r1", "x", "x", ++nowMs).connectionsClosed(Set.of("b", "d", "client"), nowMs);
         assertEquals(Map.of(0L, "a"), table.brokers("r0").orElseThrow().byId());
         assertEquals(List.of("r0"), table.changedSince(before));
+    }
+
+    @Test
+    void theLastRingServesWatchQueuesForTheRealQueuesOfAllRings() {
+        TopicQueues watched = new TopicQueues(1, 1, TopicQueues.READ, RingFlags.watchFlags(4));
+        for (String ring : List.of("r0", "r1")) {
+            BrokerRegistration leader = on(ring, ring + "a", 0, new TopicVersion(1, 1, 1));
+            register(new BrokerRegistration(
+                    leader.broker(), leader.version(), Map.of("%RETRY%g", watched), ring + "a", true));
+            register(on(ring, ring + "b", 5, leader.version()));
+        }
+        TopicLocation queues = table.watchQueues("%RETRY%g").orElseThrow();
+        assertEquals("r1~watch", queues.brokers().brokerName());
+        assertEquals(Map.of(1L, "r1b"), queues.brokers().byId());
+        assertEquals(new TopicQueues(8, 0, TopicQueues.READ, 0), queues.queues());
+
+        table = table.connectionClosed("r1b", nowMs);
+        assertEquals(
+                "r0~watch",
+                table.watchQueues("%RETRY%g").orElseThrow().brokers().brokerName());
+    }
+
+    @Test
+    void aFollowerThatItsLeaderDoesNotHearIsNoStandby() {
+        ringOfThree();
+        BrokerRegistration leader = broker("a", 0, 5, "T");
+        register(new BrokerRegistration(
+                leader.broker(), leader.version(), leader.topics(), "a", true, leader.part(), 0, "", Set.of(1L)));
+        assertEquals(Map.of(0L, "d"), standbyOf("T"));
+        register(leader);
+        assertEquals(Map.of(0L, "b"), standbyOf("T"));
     }
 
     @Test

@@ -47,6 +47,11 @@ public final class RingFlags {
     /** The bit of topicSysFlag with which a ring registers a table or a parent of lite topics, so that no other ring creates its name. */
     public static final int HOME = 1 << 25;
 
+    private static final int WATCH_SHIFT = 26;
+
+    /** The bits of topicSysFlag with which a ring says, for a retry topic, how many members its watch queues must suffice for. */
+    public static final int WATCH = 15 << WATCH_SHIFT;
+
     private static final String ROCKETMQ_BROKERS = "foreignBrokers";
 
     private RingFlags() {}
@@ -61,7 +66,17 @@ public final class RingFlags {
      */
     public static int flags(String topic, int sysFlag, boolean compacted, boolean deduplicated) {
         int attributes = (compacted ? COMPACTED : 0) | (deduplicated ? DEDUPLICATED : 0);
-        return flags(topic, (sysFlag & ~(COMPACTED | DEDUPLICATED | ORDERED | ONLY_HERE | HOME)) | attributes);
+        return flags(topic, (sysFlag & ~(COMPACTED | DEDUPLICATED | ORDERED | ONLY_HERE | HOME | WATCH)) | attributes);
+    }
+
+    /** Returns the {@link #WATCH} bits for a number of members, which is 0 or a power of two from 2 to 2^15. */
+    public static int watchFlags(int members) {
+        return members == 0 ? 0 : Integer.numberOfTrailingZeros(members) << WATCH_SHIFT & WATCH;
+    }
+
+    /** Returns the number that {@link #watchFlags} has encoded. */
+    public static int watchedMembers(int sysFlag) {
+        return (sysFlag & WATCH) == 0 ? 0 : 1 << ((sysFlag & WATCH) >> WATCH_SHIFT);
     }
 
     /** Adds the names of the RocketMQ brokers to a route or a broker list. All other brokers in it are rings. */

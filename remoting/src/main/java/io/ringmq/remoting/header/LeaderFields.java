@@ -47,6 +47,7 @@ public final class LeaderFields {
     private static final String RELAYED = "relayed";
     private static final String UNAWAITED = "unawaited";
     private static final String PLAIN_ROUTE = "plainRoute";
+    private static final String WATCH_QUEUES = "watchQueues";
     private static final String STORED_IDS = "storedIds";
 
     private static final String LENDS_LAST_QUEUE = "lendsLastQueue";
@@ -172,6 +173,16 @@ public final class LeaderFields {
         boolean isNode =
                 hasOwnVersion(request) && GetRouteInfoHeader.parse(request).acceptStandardJsonOnly();
         return isNode || request.fields().containsKey(PLAIN_ROUTE);
+    }
+
+    /** Marks the request of a node that assigns a topic's queues, and wants the watch queues among them. */
+    public static Command withWatchQueues(Command request) {
+        return request.withField(WATCH_QUEUES, "true");
+    }
+
+    /** Returns whether a request has the mark of {@link #withWatchQueues}. */
+    public static boolean requestsWatchQueues(Command request) {
+        return request.fields().containsKey(WATCH_QUEUES);
     }
 
     private static boolean hasOwnVersion(Command request) {

@@ -59,6 +59,7 @@ import io.ringmq.simulation.model.ToolModel;
 import io.ringmq.simulation.model.UserModel;
 import io.ringmq.simulation.model.VersionModel;
 import io.ringmq.simulation.model.WatchModel;
+import io.ringmq.simulation.model.WatchQueueModel;
 import io.ringmq.simulation.workload.AbandonedTransaction;
 import io.ringmq.simulation.workload.Archives;
 import io.ringmq.simulation.workload.Backlogs;
@@ -93,6 +94,7 @@ import io.ringmq.simulation.workload.Tools;
 import io.ringmq.simulation.workload.Transactions;
 import io.ringmq.simulation.workload.Users;
 import io.ringmq.simulation.workload.WaitingRows;
+import io.ringmq.simulation.workload.WatchingConsumer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -144,6 +146,7 @@ record Catalog(
         workloads.put("transactions", Transactions::new);
         workloads.put("users", Users.FACTORY);
         workloads.put("waiting-rows", WaitingRows::new);
+        workloads.put("watch-queues", WatchingConsumer::start);
         return workloads;
     }
 
@@ -242,6 +245,7 @@ record Catalog(
         checks.put("transactions are set aside", () -> new ModelCheck(AbandonedModel.class));
         checks.put("transactions end once", DeliveryChecks::transactions);
         checks.put("watches equal tables", () -> new ModelCheck(WatchModel.class));
+        checks.put("watch queues are harmless", () -> new ModelCheck(WatchQueueModel.class));
         return checks;
     }
 }

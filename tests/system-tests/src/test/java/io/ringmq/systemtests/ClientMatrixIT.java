@@ -65,7 +65,9 @@ class ClientMatrixIT {
     static final int FEED_QUEUES = 2;
 
     private static final int ROUNDS = Integer.getInteger("ringmq.matrix.rounds", 1);
-    private static final Duration AT_REST = Duration.ofSeconds(LONG ? 20 : 4);
+    /** A new group has its watch queues after a route poll and a rebalance. */
+    private static final Duration AT_REST = Duration.ofSeconds(LONG ? 45 : 4);
+
     private static final Duration FAULT =
             Duration.ofSeconds(Integer.getInteger("ringmq.matrix.seconds", LONG ? 36 : 9));
     private static final Duration AFTERWARDS = Duration.ofSeconds(LONG ? 8 : 3);
@@ -238,7 +240,7 @@ class ClientMatrixIT {
         List<String> arguments = new ArrayList<>(List.of("--topic", TOPIC, "--transactions", TRANSACTIONS));
         arguments.addAll(List.of("--requests", REQUESTS, "--prefix", client.name));
         arguments.addAll(List.of("--feed", feed, "--consumers", String.join(",", client.consumers())));
-        arguments.addAll(List.of("--pause-ms", Integer.toString(PAUSE_MS)));
+        arguments.addAll(List.of("--shared", "true", "--pause-ms", Integer.toString(PAUSE_MS)));
         arguments.addAll(client.settings);
         programs.add(harness.stock(client.release).start("StockWays", book, arguments.toArray(String[]::new)));
     }
@@ -288,7 +290,13 @@ class ClientMatrixIT {
         }
         System.out.println("matrix: the trouble lasted " + troubleMs + " ms");
         long allowedMs = column.allowedPauseMs(oneAddress, troubleMs) + SLACK_MS;
-        states.add(new State(column, from, cluster.await().clock().millis(), allowedMs, column.isHarmless(oneAddress)));
+        states.add(new State(
+                column,
+                from,
+                cluster.await().clock().millis(),
+                allowedMs,
+                LONG ? Math.min(allowedMs, column.watchedPauseMs()) : allowedMs,
+                column.isHarmless(oneAddress)));
     }
 
     private void stopSending(Await await) throws InterruptedException {

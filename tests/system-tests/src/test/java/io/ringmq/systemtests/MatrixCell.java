@@ -23,9 +23,11 @@ record MatrixCell(int sends, int acknowledgedAndLost, int silentlyLost, int fail
      * A state of the ring, covering its duration and some time after it.
      *
      * @param allowedPauseMs the longest pause allowed for any client
+     * @param watchedPauseMs the longest pause allowed for a consumer with watch queues
      * @param harmless whether no send may fail
      */
-    record State(MatrixColumn column, long fromMs, long toMs, long allowedPauseMs, boolean harmless) {
+    record State(
+            MatrixColumn column, long fromMs, long toMs, long allowedPauseMs, long watchedPauseMs, boolean harmless) {
         String name() {
             return column.title();
         }

@@ -67,6 +67,18 @@ enum MatrixColumn {
         };
     }
 
+    /**
+     * Returns how long a consumer with watch queues may pause. At a frozen leader it waits until a rebalance happens to ask that node, which is
+     * usually the first one, and at the latest the tenth.
+     */
+    long watchedPauseMs() {
+        return switch (this) {
+            case KILLED, RESTARTED -> 3_000;
+            case FROZEN -> 16_000;
+            default -> ANY_MS;
+        };
+    }
+
     /** Injects the fault. All nodes are running when this returns. */
     void inject(ClusterHarness harness, FaultContext arena, Duration lasting) {
         LocalCluster cluster = harness.cluster();

@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Checks the conditions that must hold in every cell of the matrix. */
 final class MatrixVerdict {
@@ -22,6 +23,9 @@ final class MatrixVerdict {
 
     private static final double SHARES_DIFFER_PERCENT = 2;
     private static final Set<String> SPREAD_BY_THE_CLIENT = Set.of("sync", "async", "oneway");
+
+    /** The consumers that get watch queues. */
+    private static final Pattern WATCHING = Pattern.compile("(4_9_8|5_5_0)\\S* consumer (push|pop)");
 
     private final Map<String, MatrixLog> books;
     private final List<State> states;
@@ -78,7 +82,7 @@ final class MatrixVerdict {
         }
         for (State state : states) {
             Gap pause = receipts.longestQueueGap(state.fromMs(), state.toMs());
-            if (pause.ms() > state.allowedPauseMs()) {
+            if (pause.ms() > (WATCHING.matcher(name).matches() ? state.watchedPauseMs() : state.allowedPauseMs())) {
                 problems.add(name + ", " + state.name() + ": " + pause.ms() + " ms without a message of a queue from "
                         + Instant.ofEpochMilli(pause.fromMs()));
             }

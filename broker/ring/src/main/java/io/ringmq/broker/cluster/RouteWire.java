@@ -5,6 +5,7 @@ import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.NameserverHeaders.GetRouteInfoHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -31,19 +32,24 @@ public final class RouteWire {
     }
 
     /**
-     * Returns the readable queues, in the order in which clients allocate them.
+     * Returns the readable queues, in the order in which clients allocate them. A retry topic may have watch queues among them.
      *
      * @return an empty list if no broker has readable queues of the topic; fails if the nameservers' responses are
      *     inconclusive
      */
     public CompletableFuture<List<MessageQueue>> queues(String topic) {
-        return query(topic, data -> Permissions.isReadable(data.perm()) && data.readQueueNums() > 0, 0, 0, false)
+        return query(
+                        LeaderFields.withWatchQueues(request(topic)),
+                        data -> Permissions.isReadable(data.perm()) && data.readQueueNums() > 0,
+                        0,
+                        0,
+                        false)
                 .thenApply(brokers -> new LazyQueueList(topic, brokers));
     }
 
     /** Like {@link #queues}, but returns one entry for each broker that has the topic, whatever its permission. */
     public CompletableFuture<List<QueueData>> brokers(String topic) {
-        return query(topic, any -> true, 0, 0, false);
+        return query(request(topic), any -> true, 0, 0, false);
     }
 
     /**
@@ -54,27 +60,31 @@ public final class RouteWire {
      *     none
      */
     private CompletableFuture<List<QueueData>> query(
-            String topic, Predicate<QueueData> wanted, int index, int denials, boolean timedOut) {
+            Command request, Predicate<QueueData> wanted, int index, int denials, boolean timedOut) {
         List<String> addresses = nameservers.addresses();
         if (index >= addresses.size()) {
             return (timedOut ? 2 * denials > addresses.size() : denials > 0)
                     ? CompletableFuture.completedFuture(List.of())
-                    : CompletableFuture.failedFuture(new IllegalStateException(
-                            "no nameserver of " + addresses + " returned the route of " + topic));
+                    : CompletableFuture.failedFuture(
+                            new IllegalStateException("no nameserver of " + addresses + " returned the route of "
+                                    + GetRouteInfoHeader.parse(request).topic()));
         }
-        Command request = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, new GetRouteInfoHeader(topic, true));
         return nameservers
                 .invoke(addresses.get(index), request, TIMEOUT_MS)
                 .thenApply(response -> parse(response, wanted))
                 .handle((queues, failure) -> queues != null && !queues.isEmpty()
                         ? CompletableFuture.completedFuture(queues)
                         : query(
-                                topic,
+                                request,
                                 wanted,
                                 index + 1,
                                 queues == null ? denials : denials + 1,
                                 timedOut || Timeouts.isTimeout(failure)))
                 .thenCompose(Function.identity());
+    }
+
+    private static Command request(String topic) {
+        return Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, new GetRouteInfoHeader(topic, true));
     }
 
     private static List<QueueData> parse(Command response, Predicate<QueueData> wanted) {

@@ -30,6 +30,7 @@ public final class LiveKey<T> {
     public static final LiveKey<Integer> TRANSACTION_CHECK_INTERVAL_MS = of(LiveKeys.TRANSACTION_CHECK_INTERVAL_MS);
     public static final LiveKey<Integer> PULL_MESSAGES = of(LiveKeys.PULL_MESSAGES);
     public static final LiveKey<Integer> PULL_BYTES = of(LiveKeys.PULL_BYTES);
+    public static final LiveKey<Boolean> WATCH_QUEUES = of(LiveKeys.WATCH_QUEUES);
 
     private static final List<LiveKey<?>> ALL = List.of(
             FILE_RESERVED_TIME,
@@ -43,7 +44,8 @@ public final class LiveKey<T> {
             GROUP_EXPIRY_SEC,
             TRANSACTION_CHECK_INTERVAL_MS,
             PULL_MESSAGES,
-            PULL_BYTES);
+            PULL_BYTES,
+            WATCH_QUEUES);
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveKey.class);
 

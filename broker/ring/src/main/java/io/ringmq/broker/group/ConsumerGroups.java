@@ -79,6 +79,11 @@ public final class ConsumerGroups {
         return groups;
     }
 
+    /** Returns the groups that have members. */
+    public Set<String> groups() {
+        return members.groups();
+    }
+
     /** Returns a copy of the profiles of all connected groups. */
     public Map<String, ConsumerProfile> profiles() {
         Map<String, ConsumerProfile> profiles = new HashMap<>();

@@ -332,7 +332,8 @@ public final class GroupMembers {
         groups.forEach(this::notifyMembers);
     }
 
-    private void notifyMembers(String group) {
+    /** Makes the members of a group rebalance. */
+    public void notifyMembers(String group) {
         broadcasts.request(
                 group,
                 () -> consumers.hasMembers(group) || !unregistered.of(group).isEmpty());

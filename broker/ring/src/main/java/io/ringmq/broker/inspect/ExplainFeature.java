@@ -27,9 +27,12 @@ import io.ringmq.server.access.Caller;
 import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.MessageFacts;
+import io.ringmq.server.explain.Outlook;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.inspect.RecordJson;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reports the facts from which tools explain groups, messages and clusters, and records the last hour. */
@@ -54,7 +57,8 @@ public final class ExplainFeature implements Feature {
             Supplier<MessageCounts> counts,
             ArchiveFeature archive,
             RetentionFeature retention,
-            TransactionState transactions) {}
+            TransactionState transactions,
+            Function<Visibility, List<Outlook.Pause>> pauses) {}
 
     public ExplainFeature(RingServices ring, Sources sources) {
         this.ring = ring;
@@ -65,8 +69,7 @@ public final class ExplainFeature implements Feature {
         messages = new MessageInspector(ring, sources);
         history = new HourHistory(
                 ring.view(), sources.counts, used -> ring.proposals().budgets().borrowHeap(Share.HISTORY, used));
-        outlook = new OutlookInspector(
-                ring, membership.consumers(), sources.archive.policy(), sources.retention, sources.transactions);
+        outlook = new OutlookInspector(ring, sources);
         ring.view().retention().losses().onLoss(history::lost);
         sampling = runtime.timer()
                 .every(

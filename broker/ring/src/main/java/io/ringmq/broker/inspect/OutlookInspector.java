@@ -3,7 +3,6 @@ package io.ringmq.broker.inspect;
 import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.group.ConsumerProfile;
-import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.DeadLetterMarks;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,21 +47,18 @@ final class OutlookInspector {
     private final RetentionPolicy policy;
     private final DiskInspector disk;
     private final TransactionState transactions;
+    private final Function<Visibility, List<Outlook.Pause>> pauses;
     private final Map<String, Growth> budgetGrowth = new HashMap<>();
 
     private record Backlog(String group, String topic, long ageMs) {}
 
-    OutlookInspector(
-            RingServices ring,
-            ConsumerGroups consumers,
-            RetentionPolicy policy,
-            RetentionFeature retention,
-            TransactionState transactions) {
-        this.transactions = transactions;
-        this.consumers = consumers;
+    OutlookInspector(RingServices ring, ExplainFeature.Sources sources) {
         this.ring = ring;
-        this.policy = policy;
-        disk = new DiskInspector(ring, policy, retention);
+        transactions = sources.transactions();
+        consumers = sources.membership().consumers();
+        policy = sources.archive().policy();
+        pauses = sources.pauses();
+        disk = new DiskInspector(ring, policy, sources.retention());
         view = ring.view();
         runtime = ring.runtime();
     }
@@ -104,7 +101,8 @@ final class OutlookInspector {
                 leads ? connected(visibility) : List.of(),
                 complete && Math.max(behind.size(), expiring.size()) <= Outlook.MAX_GROUPS,
                 leads ? disk.storage() : null,
-                leads ? unchecked(visibility) : null);
+                leads ? unchecked(visibility) : null,
+                leads ? pauses.apply(visibility) : null);
     }
 
     private Outlook.@Nullable Unchecked unchecked(Visibility visibility) {

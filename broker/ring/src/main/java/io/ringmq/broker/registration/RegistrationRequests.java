@@ -4,7 +4,6 @@ import io.ringmq.broker.cluster.BrokerIds;
 import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.registration.TopicFeed.Portion;
 import io.ringmq.broker.state.CatalogView;
-import io.ringmq.broker.state.OrderedTopics;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.remoting.body.BrokerBodies.DataVersion;
@@ -25,7 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToIntFunction;
 import java.util.zip.CRC32;
 
 /** Tracks this replica's role in its ring, and builds the requests that report it to a nameserver. Thread-safe. */
@@ -35,7 +37,7 @@ final class RegistrationRequests {
     private final RingIdentity identity;
     private final RaftGroup group;
     private final CatalogView catalog;
-    private final OrderedTopics ordered;
+    private final ToIntFunction<TopicConfig> marks;
     private final Clock clock;
 
     /**
@@ -44,9 +46,16 @@ final class RegistrationRequests {
      */
     private volatile long leadingTerm = NOT_LEADING;
 
+    private final AtomicReference<Set<Long>> silentFollowers = new AtomicReference<>(Set.of());
+
+    /** @param marks returns the flags of a topic that do not follow from its settings */
     RegistrationRequests(
-            RingIdentity identity, RaftGroup group, CatalogView catalog, OrderedTopics ordered, Clock clock) {
-        this.ordered = ordered;
+            RingIdentity identity,
+            RaftGroup group,
+            CatalogView catalog,
+            ToIntFunction<TopicConfig> marks,
+            Clock clock) {
+        this.marks = marks;
         this.identity = identity;
         this.group = group;
         this.catalog = catalog;
@@ -54,7 +63,13 @@ final class RegistrationRequests {
     }
 
     void lead(long term) {
+        silentFollowers.set(Set.of());
         leadingTerm = term;
+    }
+
+    /** Returns whether the ids have changed. */
+    boolean setSilentFollowers(Set<Long> brokerIds) {
+        return !silentFollowers.getAndSet(brokerIds).equals(brokerIds);
     }
 
     long leadingTerm() {
@@ -135,7 +150,9 @@ final class RegistrationRequests {
                         false,
                         crc(body)));
         Command named = RegistrationFields.ofNode(
-                identity.external().into(LeaderFields.lendingLastQueue(request)),
+                identity.external()
+                        .into(LeaderFields.lendingLastQueue(
+                                RegistrationFields.withSilentFollowers(request, silentFollowers.get()))),
                 group.self().toString());
         // A new ring becomes a member together with its topics, which only its leader registers.
         Roster known = term == NOT_LEADING ? Roster.of(catalog.changedSettings()) : roster();
@@ -175,7 +192,7 @@ final class RegistrationRequests {
 
     int flags(TopicConfig topic) {
         return RingFlags.flags(topic.name(), topic.sysFlag(), topic.compacted(), topic.deduplicates())
-                | ordered.flags(topic)
+                | marks.applyAsInt(topic)
                 | (topic.needsHome() ? RingFlags.HOME : 0);
     }
 

@@ -4,12 +4,14 @@ import io.ringmq.broker.cluster.RingIdentity;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.OrderedTopics;
+import io.ringmq.broker.state.WatchedGroups;
 import io.ringmq.broker.time.Timer;
 import io.ringmq.broker.topic.RouteAnnouncer;
 import io.ringmq.raft.RaftGroup;
 import io.ringmq.remoting.cluster.Roster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -41,15 +43,23 @@ public final class RingRegistration implements RouteAnnouncer {
     private volatile Consumer<Roster> rosterListener = any -> {};
 
     public RingRegistration(
-            RingIdentity identity, RaftGroup group, CatalogView catalog, OrderedTopics ordered, RingRuntime runtime) {
-        this.requests = new RegistrationRequests(identity, group, catalog, ordered, runtime.clock());
+            RingIdentity identity,
+            RaftGroup group,
+            CatalogView catalog,
+            OrderedTopics ordered,
+            WatchedGroups watched,
+            RingRuntime runtime) {
+        this.requests = new RegistrationRequests(
+                identity, group, catalog, topic -> ordered.flags(topic) | watched.flags(topic.name()), runtime.clock());
         this.retired = requests.isRetired();
         this.roster = requests.roster();
         this.timer = runtime.timer();
-        ordered.onChange(topic -> {
+        Consumer<String> markChanged = topic -> {
             topicChanged(topic);
             topicsChanged();
-        });
+        };
+        ordered.onChange(markChanged);
+        watched.onChange(markChanged);
         for (String address : runtime.nameservers().addresses()) {
             NameserverSession session = new NameserverSession(
                     address, requests, new TopicFeed(catalog, requests::flags), this::onResponse, runtime);
@@ -85,6 +95,15 @@ public final class RingRegistration implements RouteAnnouncer {
     /** Records that this node leads in this term. Must be followed by {@link #announceChange}. */
     public void leading(long term) {
         requests.lead(term);
+    }
+
+    /** Registers the broker ids of the followers that do not respond to this leader, so that routes avoid them. Returns whether they have changed. */
+    public boolean setSilentFollowers(Set<Long> brokerIds) {
+        boolean changed = requests.setSilentFollowers(brokerIds);
+        if (changed) {
+            announceChange();
+        }
+        return changed;
     }
 
     /** Records that another node leads. Must be followed by {@link #announceChange}. */

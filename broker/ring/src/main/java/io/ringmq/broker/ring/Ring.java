@@ -86,7 +86,7 @@ public final class Ring implements AutoCloseable {
         readiness = new Readiness(group, applier::appliedIndex, view::featureLevel, executor);
         RingIdentity identity = settings.identity();
         TopicTable versions = new TopicTable(view, group::term, runtime.clock());
-        registration = new RingRegistration(identity, group, view, parts.ordered(), runtime);
+        registration = new RingRegistration(identity, group, view, parts.ordered(), parts.watched(), runtime);
         ordered = parts.ordered();
         Verification verification =
                 new Verification(identity.nodeId(), group.log(), applier::freeze, runtime.timer(), executor);

@@ -22,6 +22,7 @@ import io.ringmq.broker.cluster.RouteWire;
 import io.ringmq.broker.compaction.RowBudget;
 import io.ringmq.broker.compaction.RowMaintenance;
 import io.ringmq.broker.compaction.RowMessages;
+import io.ringmq.broker.failover.FailoverFeature;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.forward.GrpcForwardingFeature;
 import io.ringmq.broker.forward.InFlightLeaderCalls;
@@ -132,6 +133,7 @@ final class RingFeatures {
     private final BackupFeature backup;
     private final ArchiveFeature archive;
     private final RetentionFeature retention;
+    private final FailoverFeature failover;
     private final List<Feature> all;
     private final @Nullable ClusterNodes replicasToNotify;
 
@@ -197,6 +199,8 @@ final class RingFeatures {
         SendFeature sends = makeSends(replies, rowBudget, addLiteTopics());
         steps = makeSteps(sends, rowBudget);
         addMessaging(replies, sends, zones);
+        failover = new FailoverFeature(ring, membership, parts.watched(), parts.ordered(), routes, settings.polling());
+        all.add(failover);
         addTools(routes, verification, admin);
         parts.deletions().listen(this::forget);
     }
@@ -501,7 +505,8 @@ final class RingFeatures {
                         this::counts,
                         archive,
                         retention,
-                        parts.transactions()));
+                        parts.transactions(),
+                        failover::pauses));
         parts.deletions().listen(explanations::deleted);
         all.add(explanations);
     }
@@ -510,7 +515,7 @@ final class RingFeatures {
     HandlerTable handlers() {
         FeatureHandlers table = new FeatureHandlers(forwarder::forward, proposals::notLeading, runtime);
         all.forEach(feature -> feature.register(table));
-        return table.build();
+        return failover.servingWatchQueues(table.build());
     }
 
     /** Returns every feature, each once. */

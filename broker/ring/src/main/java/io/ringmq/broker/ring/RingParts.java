@@ -17,6 +17,7 @@ import io.ringmq.broker.state.OrderedTopics;
 import io.ringmq.broker.state.RingState;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.StatePart;
+import io.ringmq.broker.state.WatchedGroups;
 import io.ringmq.broker.table.StepApplier;
 import io.ringmq.broker.timer.TimerState;
 import io.ringmq.broker.transaction.TransactionState;
@@ -40,6 +41,7 @@ public record RingParts(
         TransactionState transactions,
         QueueLocks locks,
         OrderedTopics ordered,
+        WatchedGroups watched,
         VerifyTrigger marks,
         UserTable users,
         Hints hints,
@@ -87,6 +89,7 @@ public record RingParts(
         OrderedTopics ordered = OrderedTopics.load(store, shared);
         locks.onLock(ordered::consumedInOrder);
         pops.onOrderedPop(ordered::consumedInOrder);
+        WatchedGroups watched = WatchedGroups.load(store, shared);
         Hints hints = Hints.load(store);
         VerifyTrigger marks = new VerifyTrigger();
         UserTable users = UserTable.load(store, shared::featureLevel);
@@ -109,6 +112,7 @@ public record RingParts(
                 transactions,
                 locks,
                 ordered,
+                watched,
                 marks,
                 users,
                 hints,
@@ -127,6 +131,7 @@ public record RingParts(
                 transactions,
                 locks,
                 ordered,
+                watched,
                 marks,
                 users,
                 hints,

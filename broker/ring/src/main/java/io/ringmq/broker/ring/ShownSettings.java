@@ -63,6 +63,7 @@ final class ShownSettings {
         PullLimits.ResponseLimits response = localSettings.pull().stockResponseLimits(changes);
         values.put(LiveKey.PULL_MESSAGES, response.maxMessages());
         values.put(LiveKey.PULL_BYTES, response.maxBytes());
+        values.put(LiveKey.WATCH_QUEUES, LiveKey.WATCH_QUEUES.effectiveValue(changes, true));
         return values.entrySet().stream()
                 .collect(Collectors.toMap(
                         value -> value.getKey().stockName(),

@@ -201,6 +201,9 @@ public final class RecordType {
     /** Notes or forgets a revocation that another ring has missed. See {@code Hints}. */
     public static final byte HINT_USER = 116;
 
+    /** Notes for how many members a group's route needs watch queues. See {@code WatchedGroups}. */
+    public static final byte WATCH_GROUP = 117;
+
     /** Changes a client's subscriptions to lite topics. See {@code LiteCommand} for this type and the next two. */
     public static final byte LITE_SUBSCRIBE = 71;
 
@@ -254,6 +257,7 @@ public final class RecordType {
             case LITE_SUBSCRIBE, LITE_RESET, LITE_SWEEP, LITE_TAKE, LITE_SUSPEND, LITE_RELEASE -> FeatureLevel.LEVEL_5;
             case TRIM_QUEUES, RELEASE_LOG, NOTE_READERS, DISMISS_LOSSES, LITE_KEEP -> FeatureLevel.LEVEL_6;
             case MARK_TOPIC, HINT_USER -> FeatureLevel.LEVEL_6;
+            case WATCH_GROUP -> FeatureLevel.LEVEL_6;
             default -> FeatureLevel.LATEST;
         };
     }

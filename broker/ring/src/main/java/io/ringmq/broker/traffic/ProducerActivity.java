@@ -42,6 +42,7 @@ public final class ProducerActivity {
         long bucket;
         long current;
         long previous;
+        volatile boolean hasOneway;
 
         Sends(Key key, @Nullable String grpcClient, @Nullable String group, boolean isStock, long nowMs) {
             super(
@@ -128,6 +129,9 @@ public final class ProducerActivity {
                             id == null && call.mayBeForwarded(),
                             nowMs));
         }
+        if (call.isOneway()) {
+            sends.hasOneway = true;
+        }
         sends.add(nowMs, messages, sizeBytes);
     }
 
@@ -145,6 +149,20 @@ public final class ProducerActivity {
             }
         });
         return Senders.busiest(found, senders.hasDroppedSince(nowMs - REMEMBERED_MS), List.of());
+    }
+
+    /** A stock remoting client's connection that has sent to a topic. */
+    public record StockSender(String topic, InetSocketAddress address, String group, boolean hasOneway) {}
+
+    /** Returns the connections of stock remoting clients that this replica remembers. */
+    public List<StockSender> stockSenders() {
+        List<StockSender> found = new ArrayList<>();
+        senders.forEach((key, sends) -> {
+            if (sends.isStock && sends.group != null) {
+                found.add(new StockSender(key.topic, key.address, sends.group, sends.hasOneway));
+            }
+        });
+        return found;
     }
 
     /** Returns whether a stock remoting client has sent within a time. */

@@ -262,6 +262,7 @@ class RecordBytesTest {
                         RecordType.MARK_TOPIC,
                         "010001740000000100016701",
                         new OrderedTopics.Mark("t", List.of("g"), true).toRecord()),
+                new Sample(RecordType.WATCH_GROUP, "0100016700000004", new WatchedGroups.Mark("g", 4).toRecord()),
                 new Sample(
                         RecordType.HINT_USER,
                         "0100017200017500000000000000030000000000000007",

@@ -132,8 +132,12 @@ public final class SimulatedCluster {
 
     /** Returns a client on a machine that sends any remoting request to any address. */
     public ClientTransport rawClient(String machine) {
-        return network.transport(
-                process(machine), HandlerTable.EMPTY, ConnectionListener.NONE, UnaryOperator.identity());
+        return rawClient(machine, HandlerTable.EMPTY);
+    }
+
+    /** Like {@link #rawClient(String)}, with handlers for the requests of servers. */
+    public ClientTransport rawClient(String machine, HandlerTable handlers) {
+        return network.transport(process(machine), handlers, ConnectionListener.NONE, UnaryOperator.identity());
     }
 
     /** Returns the names of the machines of nodes, nameserver and clients. */

@@ -93,7 +93,7 @@ public final class LiveSettings {
             case "maxLogBytes" -> List.of("16MiB", "unlimited");
             case "maxMessageSize", "maxTransferBytesOnMessageInMemory" -> List.of("1024", "4096");
             case "defaultTopicQueueNums", "maxTransferCountOnMessageInMemory" -> List.of("1", "3", "64");
-            case "autoCreateSubscriptionGroup" -> List.of("false");
+            case "autoCreateSubscriptionGroup", "watchQueues" -> List.of("false");
             case EXPIRY -> List.of("0", "1", "3");
             // Shorter intervals may use up the checks of a transaction.
             case "transactionCheckInterval" -> List.of("5000", "10000");

@@ -79,6 +79,11 @@ final class ModeConsumers {
     }
 
     private String group(String mode) {
+        return group(options, mode);
+    }
+
+    /** Returns the group of a mode, which is also the name of its client instance. */
+    static String group(Options options, String mode) {
         return options.text("prefix", "ways") + "-consumer-" + mode;
     }
 

@@ -30,7 +30,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  * <p>Options beside those of {@link Producers}: {@code topic}; {@code transactions}, {@code requests} and {@code feed},
  * which name separate topics; {@code consumers}, the comma-separated {@linkplain ModeConsumers modes of consuming} the
  * feed; both may be omitted; {@code prefix} of the ids, which the mode follows; {@code pause-ms} after each message
- * (50).
+ * (50); {@code shared} true to add a producer that shares its client instance with the push consumer.
  *
  * <p>Events: {@code ready}; {@code begun} with id (comma-separated for a batch), way, and key, whose messages belong in
  * one queue; then {@code acked}, {@code handed-over} (one-way) or {@code failed} with id; {@code consumed} with id,
@@ -60,6 +60,7 @@ final class StockWays {
         String consuming = options.text("consumers", "");
         for (SendMode mode : SendMode.values()) {
             if ((mode != SendMode.REQUEST || hasRequests())
+                    && (mode != SendMode.SHARED || options.flag("shared"))
                     && (mode != SendMode.FEED || !options.text("feed", "").isEmpty())) {
                 DefaultMQProducer producer = start(mode);
                 producers.add(producer);
@@ -107,7 +108,14 @@ final class StockWays {
         // Otherwise all producers of a process share one connection to each broker, and a problem of one mode would
         // affect the others. The matrix compares asynchronous with synchronous sends, so these two need the same
         // routes.
-        producer.setInstanceName(nameOf(mode == SendMode.ASYNC ? SendMode.SYNC : mode));
+        producer.setInstanceName(
+                mode == SendMode.SHARED
+                        ? ModeConsumers.group(options, "push")
+                        : nameOf(mode == SendMode.ASYNC ? SendMode.SYNC : mode));
+        if (mode == SendMode.FEED) {
+            // The pauses of the feed would otherwise count as those of its consumers.
+            producer.setPollNameServerInterval(500);
+        }
         Producers.start(producer, options);
         return producer;
     }
@@ -178,7 +186,7 @@ final class StockWays {
                                 message, (queues, m, number) -> queues.get((int) number % queues.size()), sending.key));
             case CHOSEN ->
                 report(sending.ids, producer.send(message, sending.queues.get(sending.key % sending.queues.size())));
-            case ORDERED ->
+            case ORDERED, SHARED ->
                 report(sending.ids, producer.send(message, new SelectMessageQueueByHash(), "order-" + sending.key));
             case TRANSACTION ->
                 report(sending.ids, ((TransactionMQProducer) producer).sendMessageInTransaction(message, null));
@@ -217,6 +225,8 @@ final class StockWays {
         SELECTOR("topic", true),
         CHOSEN("topic", true),
         ORDERED("topic", true),
+        /** Like {@link #ORDERED}, but with the instance name, and so the routes, of the push consumer. */
+        SHARED("topic", true),
         TRANSACTION("transactions", false),
         REQUEST("requests", false),
         /** Like {@link #SYNC}, but for the consumers. */

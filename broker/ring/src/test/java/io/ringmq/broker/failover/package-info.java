@@ -1,0 +1,4 @@
+@NullMarked
+package io.ringmq.broker.failover;
+
+import org.jspecify.annotations.NullMarked;
