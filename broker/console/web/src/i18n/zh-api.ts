@@ -238,7 +238,7 @@ export const zhExplanations: Record<string, string> = {
   "pause-no-watch-queues": "复制环没有为 {group} 的消费者提供监视队列，故障切换后它们最多会停顿 30 秒。",
   "pause-no-watch-queues-cure": "开启监视队列。升级之后，还需要对复制环执行 finalize。",
   "pause-old-consumer": "{group} 的消费者使用的客户端版本较旧，故障切换后最多会停顿 30 秒。",
-  "pause-old-consumer-cure": "使用 rocketmq-client 4.9.8，或 5.1 及更高版本。",
+  "pause-old-consumer-cure": "使用 rocketmq-client 4.9.8、5.1，或 5.3 及更高版本。",
   "pause-consumer": "{group} 的消费者在故障切换后最多会停顿 30 秒。只有使用默认设置的非顺序 Java Push 消费者才能跟随新的主节点。",
   "pause-consumer-cure": "在 Java 客户端中调用 setPollNameServerInterval(1000)，或为复制环配置统一地址；统一地址在主节点冻结时也有效。",
   "pause-old-producer": "生产者组 {group} 使用的客户端版本较旧，故障切换后发送最多会失败 30 秒。",

@@ -380,7 +380,7 @@ public enum Cause {
     PAUSE_OLD_CONSUMER(
             INFO,
             "The consumers of {group} would pause for up to 30 s after a failover, because of their client's release.",
-            "Use rocketmq-client 4.9.8, or 5.1 or later.",
+            "Use rocketmq-client 4.9.8, 5.1, or 5.3 or later.",
             ""),
     PAUSE_CONSUMER(
             INFO,

@@ -57,6 +57,12 @@ final class RouteHandlers {
 
     private static final int UNIT_SUBSCRIPTION = 2;
 
+    /**
+     * How often a route lists the address of its watch queues. To add one again, a client asks a random entry for the members, and tries again only a
+     * second later if that is the dead leader.
+     */
+    private static final int WATCH_ENTRIES = 7;
+
     private final Supplier<RouteTable> routes;
     private final KnownRosters rosters;
     private final KvStore settings;
@@ -92,18 +98,28 @@ final class RouteHandlers {
         Optional<String> order = settings.current().get(KvHandlers.ORDER_TOPIC_CONFIG, header.topic());
         boolean plain = order.isPresent() || clientFindsLeaders || !sendsBrokerName;
         List<TopicLocation> written = plain ? locations : table.routeWithStandbys(header.topic());
-        Stream<TopicLocation> watched = LeaderFields.requestsWatchQueues(request) || (isRepeated && !plain)
-                ? table.watchQueues(header.topic()).stream()
-                : Stream.empty();
         TopicRoute route = written.equals(locations)
-                ? plainRoute(
-                        order.orElse(null),
-                        Stream.concat(locations.stream(), watched).toList())
+                ? plainRoute(order.orElse(null), locations)
                 : withStandbys(locations, written);
+        if (LeaderFields.requestsWatchQueues(request) || (isRepeated && !plain)) {
+            route = withWatchQueues(route, table.watchQueues(header.topic()));
+        }
         Command response = clientFindsLeaders
                 ? successWithApacheBrokers(request, locations.stream().map(TopicLocation::brokers))
                 : success(request);
         return response.withBody(route.encode(style(request, header.acceptStandardJsonOnly())));
+    }
+
+    private static TopicRoute withWatchQueues(TopicRoute route, Optional<TopicLocation> watched) {
+        return watched.map(queues -> new TopicRoute(
+                        route.orderTopicConf(),
+                        Stream.concat(route.queueDatas().stream(), Stream.of(queueData(queues)))
+                                .toList(),
+                        Stream.concat(
+                                        route.brokerDatas().stream(),
+                                        Collections.nCopies(WATCH_ENTRIES, brokerData(queues.brokers())).stream())
+                                .toList()))
+                .orElse(route);
     }
 
     private RouteTable tableFor(String topic, boolean clientFindsLeaders) {

@@ -68,13 +68,13 @@ enum MatrixColumn {
     }
 
     /**
-     * Returns how long a consumer with watch queues may pause. At a frozen leader it waits until a rebalance happens to ask that node, which is
-     * usually the first one, and at the latest the tenth.
+     * Returns how long a consumer with watch queues may pause. The client asks a random node at each rebalance, so these bounds allow for several
+     * unlucky choices.
      */
     long watchedPauseMs() {
         return switch (this) {
-            case KILLED, RESTARTED -> 3_000;
-            case FROZEN -> 16_000;
+            case KILLED, RESTARTED -> 4_500;
+            case FROZEN -> 17_000;
             default -> ANY_MS;
         };
     }

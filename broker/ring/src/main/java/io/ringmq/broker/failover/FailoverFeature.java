@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class FailoverFeature implements Feature {
     static final long ROUND_MS = 1_000;
 
+    /** How often each replica of a ring with watch queues asks the nameservers for the leaders. */
+    static final long POLL_MS = 500;
+
+    private static final List<Long> AFTER_ELECTION_MS = List.of(50L, 200L);
+
     /** A follower that has not responded for this long leaves the standby and watch names. Older clients stall on an address that is silent. */
     static final long SILENT_MS = 3_000;
 
@@ -52,6 +57,8 @@ public final class FailoverFeature implements Feature {
     private final WatchedGroups watched;
     private final RingRegistration registration;
     private final ConsumerKinds kinds;
+    private final RoutedLeaders leaders;
+    private final Timer.Timeout polls;
     private final WatchQueues queues;
     private final RouteRefresh refresh;
     private final Pauses pauses;
@@ -75,9 +82,31 @@ public final class FailoverFeature implements Feature {
         view = ring.view();
         runtime = ring.runtime();
         kinds = new ConsumerKinds(membership.consumers(), runtime.executor());
-        queues = new WatchQueues(polling.inTotal() / POLL_SHARE, runtime);
+        leaders = new RoutedLeaders(runtime.nameservers(), runtime.uptimeMs(), this::routeChanged);
+        queues = new WatchQueues(polling.inTotal() / POLL_SHARE, leaders::epoch, runtime);
         refresh = new RouteRefresh(membership, watched, runtime.timer(), runtime.executor());
         pauses = new Pauses(membership, kinds, ring.traffic().producers(), view, ordered, this::isEnabled);
+        polls = runtime.timer().every("the poll of the routed leaders", POLL_MS, Runnable::run, this::poll);
+    }
+
+    private void poll() {
+        if (watched.groups().isEmpty()) {
+            leaders.clear();
+        } else {
+            leaders.poll();
+        }
+    }
+
+    /** Polls as soon as this ring's new leader has probably registered. */
+    private void pollAfterElection() {
+        if (!watched.groups().isEmpty()) {
+            AFTER_ELECTION_MS.forEach(delayMs -> runtime.timer().after(delayMs, this::poll));
+        }
+    }
+
+    private void routeChanged() {
+        queues.epochChanged();
+        refresh.leaderChanged();
     }
 
     @Override
@@ -97,7 +126,7 @@ public final class FailoverFeature implements Feature {
     public synchronized void leaderStarted() {
         leaderSinceMs = runtime.uptimeMs().getAsLong();
         if (!closed) {
-            refresh.leaderChanged(true);
+            pollAfterElection();
             if (rounds == null) {
                 rounds = runtime.timer().every("the watch queues", ROUND_MS, runtime.executor(), this::round);
             }
@@ -106,7 +135,7 @@ public final class FailoverFeature implements Feature {
 
     @Override
     public void leaderElsewhere() {
-        refresh.leaderChanged(false);
+        pollAfterElection();
     }
 
     /** Stops the rounds unless this node leads, and returns whether they go on. */
@@ -141,7 +170,7 @@ public final class FailoverFeature implements Feature {
                 .map(member -> BrokerIds.of(member.peer()))
                 .collect(Collectors.toUnmodifiableSet());
         if (registration.setSilentFollowers(silent)) {
-            refresh.queuesChanged(watched.groups());
+            var _ = registration.announce().thenRunAsync(refresh::query, runtime.executor());
         }
     }
 
@@ -175,14 +204,7 @@ public final class FailoverFeature implements Feature {
             ring.proposals()
                     .propose(
                             changed.stream().map(Mark::toRecord).toList(),
-                            Outcome.of(
-                                    results -> {
-                                        isProposing.set(false);
-                                        refresh.queuesChanged(changed.stream()
-                                                .map(Mark::group)
-                                                .toList());
-                                    },
-                                    reason -> isProposing.set(false)));
+                            Outcome.of(results -> isProposing.set(false), reason -> isProposing.set(false)));
         }
     }
 
@@ -194,6 +216,7 @@ public final class FailoverFeature implements Feature {
     @Override
     public synchronized void close() {
         closed = true;
+        polls.cancel();
         refresh.cancel();
         var _ = keepRounds();
     }

@@ -17,6 +17,7 @@ import io.ringmq.remoting.header.GroupHeaders.GetConsumerRunningInfoHeader;
 import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.GetConsumerStatusHeader;
 import io.ringmq.remoting.header.QueryHeaders.ConsumeMessageDirectlyHeader;
+import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.MalformedMessageException;
 import io.ringmq.remoting.message.MessageIds;
 import io.ringmq.remoting.message.MessageLayout;
@@ -27,6 +28,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Responder;
 import io.ringmq.server.access.Caller;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -248,8 +250,10 @@ final class ConsumerHandlers {
 
     private static void offsets(GroupMember member, Response response, Map<String, Map<MessageQueue, Long>> responses) {
         try {
-            responses.put(
-                    member.clientId(), ClientOffsetsBody.decode(response.body()).offsets());
+            Map<MessageQueue, Long> offsets = new LinkedHashMap<>(
+                    ClientOffsetsBody.decode(response.body()).offsets());
+            offsets.keySet().removeIf(queue -> queue.brokerName().endsWith(BrokerNames.WATCH_SUFFIX));
+            responses.put(member.clientId(), offsets);
         } catch (MalformedBodyException e) {
             LOG.debug("client {} reported its offsets in an unknown format", member.clientId(), e);
         }

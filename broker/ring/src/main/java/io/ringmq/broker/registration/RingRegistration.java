@@ -97,13 +97,9 @@ public final class RingRegistration implements RouteAnnouncer {
         requests.lead(term);
     }
 
-    /** Registers the broker ids of the followers that do not respond to this leader, so that routes avoid them. Returns whether they have changed. */
+    /** Records the broker ids of the followers that do not respond to this leader, so that routes avoid them. If this returns true, it must be followed by {@link #announce}. */
     public boolean setSilentFollowers(Set<Long> brokerIds) {
-        boolean changed = requests.setSilentFollowers(brokerIds);
-        if (changed) {
-            announceChange();
-        }
-        return changed;
+        return requests.setSilentFollowers(brokerIds);
     }
 
     /** Records that another node leads. Must be followed by {@link #announceChange}. */

@@ -25,9 +25,11 @@ import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumerRunningInfoHeader;
+import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.HeaderEncoding;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.RequestCode;
@@ -56,6 +58,8 @@ class FailoverFeatureTest {
     private static final String RETRY = "%RETRY%g";
     private static final String WATCH = "ring-0~watch";
     private static final int V4_9_3 = 399;
+    private static final int V5_1_4 = 441;
+    private static final int V5_2_0 = 453;
     private static final int V5_5_0 = 513;
     private static final Map<String, String> PUSH = Map.of(
             "PROP_CLIENT_VERSION", "V5_5_0",
@@ -66,7 +70,8 @@ class FailoverFeatureTest {
             "allocateMessageQueueStrategy",
                     "org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely@2");
 
-    private final TestRing ring = new TestRing();
+    private final TestRing ring = TestRing.withManyPolls();
+    private final LiveRoutes routes = new LiveRoutes(ring.timer::millis);
     private final FakeConnection poller = new FakeConnection(2);
 
     @TempDir
@@ -78,7 +83,6 @@ class FailoverFeatureTest {
 
     @BeforeEach
     void start() throws IOException {
-        LiveRoutes routes = new LiveRoutes(ring.timer::millis);
         nameserver = NameserverHandlers.table(routes, KvStore.open(new KvFile(directory.resolve("kv"))), Map.of());
         FakeConnection ofRing = new FakeConnection(1);
         ring.nameservers.responses = request -> askNameserver(request, ofRing);
@@ -115,7 +119,6 @@ class FailoverFeatureTest {
     @CsvSource({
         "PROP_CONSUMEORDERLY, true",
         "PROP_CONSUME_TYPE, CONSUME_ACTIVELY",
-        "consumeFromWhere, CONSUME_FROM_TIMESTAMP",
         "offsetStore, org.apache.rocketmq.client.consumer.store.LocalFileOffsetStore@1",
         "allocateMessageQueueStrategy, com.example.CanaryStrategy@1"
     })
@@ -137,10 +140,18 @@ class FailoverFeatureTest {
         assertEquals(List.of(), pauses());
         leave(sdk);
 
-        FakeConnection old = join(Language.JAVA, V4_9_3, PUSH);
+        for (int version : List.of(V4_9_3, V5_2_0)) {
+            FakeConnection old = join(Language.JAVA, version, PUSH);
+            assertEquals(0, watchQueues());
+            assertEquals(List.of(new Pause("g", Kind.OLD_CONSUMER)), pauses());
+            leave(old);
+        }
+
+        Map<String, String> byTime = new HashMap<>(PUSH);
+        byTime.put("consumeFromWhere", "CONSUME_FROM_TIMESTAMP");
+        FakeConnection withoutOffset = join(Language.JAVA, V5_1_4, byTime);
         assertEquals(0, watchQueues());
-        assertEquals(List.of(new Pause("g", Kind.OLD_CONSUMER)), pauses());
-        leave(old);
+        leave(withoutOffset);
 
         join(Language.GO, V5_5_0, PUSH);
         assertEquals(0, watchQueues());
@@ -180,47 +191,64 @@ class FailoverFeatureTest {
     }
 
     @Test
-    void aWatchQueueNeverHasAnOffset() {
+    void aWatchQueueIsNotTheRetryQueue() {
         join(PUSH);
-        var _ = ring.handle(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("g", RETRY, 0, 0));
-        settle();
-        watch(Command.request(RequestCode.QUERY_CONSUMER_OFFSET, new QueryConsumerOffsetHeader("g", RETRY, 0, false)))
-                .response(ResponseCode.QUERY_NOT_FOUND);
-        watch(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("g", RETRY, 0, 5)))
-                .response(ResponseCode.QUERY_NOT_FOUND);
-
-        Reply pull = watch(Command.request(RequestCode.PULL_MESSAGE, TestRing.waitingPull(RETRY, 0, "*", 60_000)));
+        watch(V5_5_0, RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader("g", RETRY, 0, 1))
+                .response(ResponseCode.SUCCESS);
+        Reply newer = pull(V5_5_0, 0);
+        Reply older = pull(V5_1_4, 0);
         ring.send(RETRY, "a retry", "").response(ResponseCode.SUCCESS);
         ring.timer.advance(WatchQueues.MAX_HOLD_MS - 1);
-        pull.assertPending();
+        newer.assertPending();
+        older.assertPending();
         ring.timer.advance(1);
-        pull.response(ResponseCode.QUERY_NOT_FOUND);
-        assertEquals(0, ring.view().committedOffset("g", RETRY, 0));
+        newer.response(ResponseCode.PULL_NOT_FOUND);
+        older.response(ResponseCode.QUERY_NOT_FOUND);
+        offset(V5_1_4).response(ResponseCode.QUERY_NOT_FOUND);
+        assertEquals(-1, ring.view().committedOffset("g", RETRY, 0));
     }
 
     @Test
-    void afterAnElectionTheConsumersAreAskedAndNotified() {
+    void aNewLeaderOfAnotherRingMovesTheOffsetOfNewerClients() {
         FakeConnection member = join(PUSH);
-        FailoverFeature feature = ring.ring().feature(FailoverFeature.class);
-        settle();
+        elect("a:1", 1);
+        long before = OffsetResponseHeader.parse(offset(V5_5_0).response()).offset();
+        Reply waiting = pull(V5_5_0, before);
         queries = 0;
         member.sent.clear();
-        ring.timer.advance(60_000);
-        assertEquals(0, queries + member.sent.size(), "a quiet ring sends nothing");
+        ring.timer.advance(10_000);
+        waiting.assertPending();
+        assertEquals(List.of(), member.sent, "a quiet ring sends nothing");
 
-        feature.leaderElsewhere();
-        ring.timer.advance(1_000);
-        assertEquals(1, queries);
+        elect("b:1", 2);
+        waiting.response(ResponseCode.PULL_OFFSET_MOVED);
+        pull(V5_5_0, before).response(ResponseCode.PULL_OFFSET_MOVED);
+        pull(V5_5_0, OffsetResponseHeader.parse(offset(V5_5_0).response()).offset())
+                .assertPending();
+        settle();
         assertEquals(
                 RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, member.sent.getFirst().code());
+        assertEquals(0, queries, "this release can deadlock on the query");
+    }
 
+    @Test
+    void olderClientsAreAskedOneQueryAtATime() {
+        FakeConnection member = join(Language.JAVA, V5_1_4, PUSH);
+        elect("a:1", 1);
+        queries = 0;
         member.client = request -> {
             queries++;
             return new CompletableFuture<>();
         };
-        feature.leaderStarted();
+        elect("b:1", 2);
         ring.timer.advance(20_000);
-        assertEquals(2, queries, "a client that is busy with one query gets no other");
+        assertEquals(1, queries);
+    }
+
+    private void elect(String address, long term) {
+        BrokerIdentity leader = new BrokerIdentity("DefaultCluster", "ring-1", 0, address, "", 0);
+        routes.register(new BrokerRegistration(leader, new TopicVersion(term, 1, 1), Map.of(), address, true));
+        ring.timer.advance(FailoverFeature.POLL_MS);
     }
 
     @ParameterizedTest
@@ -272,8 +300,17 @@ class FailoverFeatureTest {
                 "{\"jstack\":\"线程\",\"mqTable\":{" + String.join(",", entries) + "},\"properties\":{}}");
     }
 
-    private Reply watch(Command request) {
-        return ring.handle(request.withField("bname", WATCH));
+    private Reply watch(int version, int code, Header header) {
+        return ring.handle(
+                request(code, Language.JAVA, version, header.toFields()).withField("bname", WATCH));
+    }
+
+    private Reply pull(int version, long offset) {
+        return watch(version, RequestCode.PULL_MESSAGE, TestRing.waitingPull(RETRY, offset, "*", 60_000));
+    }
+
+    private Reply offset(int version) {
+        return watch(version, RequestCode.QUERY_CONSUMER_OFFSET, new QueryConsumerOffsetHeader("g", RETRY, 0, false));
     }
 
     private FakeConnection join(Map<String, String> properties) {

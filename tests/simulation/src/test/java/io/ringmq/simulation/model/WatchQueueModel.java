@@ -25,9 +25,9 @@ public final class WatchQueueModel implements Model {
         }
     }
 
-    /** Records a response that gives a watch queue messages or an offset. */
-    public void gotOffset(int requestCode) {
-        violation = "request " + requestCode + " has treated a watch queue as a real one";
+    /** Records that the group has an offset in its retry queue, although it uses only watch queues. */
+    public void stored() {
+        violation = "a ring has stored the offset of a watch queue";
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ringmq.simulation.workload;
 
+import io.ringmq.broker.ring.Ring;
 import io.ringmq.broker.state.FeatureLevel;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
@@ -10,6 +11,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.body.RouteBodies.BrokerData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.TopicNames;
@@ -27,20 +29,14 @@ import io.ringmq.simulation.model.Models;
 import io.ringmq.simulation.model.WatchQueueModel;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The part of a stock push consumer that concerns watch queues: its heartbeats, its running info, and the route and queues of its retry topic. */
 public final class WatchingConsumer implements Workload {
     private static final long POLL_MS = 3_000;
     private static final long TIMEOUT_MS = 2_000;
-    private static final Set<Integer> GIVE_OFFSETS = Set.of(
-            ResponseCode.SUCCESS,
-            ResponseCode.PULL_NOT_FOUND,
-            ResponseCode.PULL_RETRY_IMMEDIATELY,
-            ResponseCode.PULL_OFFSET_MOVED);
 
     private final SimulatedCluster cluster;
     private final String group;
@@ -72,11 +68,9 @@ public final class WatchingConsumer implements Workload {
 
     private boolean areOffered() {
         return !cluster.settings.oneAddress
-                && cluster.rings.stream()
-                        .filter(ring -> ring.featureLevel() >= FeatureLevel.LEVEL_6)
-                        .flatMap(ring -> ring.replicas.stream())
-                        .flatMap(replica -> Optional.ofNullable(replica.ring()).stream())
-                        .anyMatch(running -> running.view().topic(TopicNames.retry(group)) != null);
+                && running()
+                        .anyMatch(ring -> ring.view().featureLevel() >= FeatureLevel.LEVEL_6
+                                && ring.view().topic(TopicNames.retry(group)) != null);
     }
 
     private void poll() {
@@ -120,7 +114,7 @@ public final class WatchingConsumer implements Workload {
                                                     broker.brokerName().endsWith(BrokerNames.WATCH_SUFFIX))
                                             .toList();
                             model.routed(!watched.isEmpty());
-                            watched.forEach(this::use);
+                            watched.stream().distinct().forEach(this::use);
                         },
                         cluster.scheduler::execute);
     }
@@ -130,18 +124,24 @@ public final class WatchingConsumer implements Workload {
         for (Command request : List.of(
                 Command.request(
                         RequestCode.QUERY_CONSUMER_OFFSET, new QueryConsumerOffsetHeader(group, topic, 0, true)),
+                Command.request(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetHeader(group, topic, 0, 0)),
                 Command.request(
                         RequestCode.PULL_MESSAGE,
                         new PullMessageHeader(
                                 group, topic, 0, 0, 1, PullMessageHeader.SUSPEND, 0, 1_000, "*", 0, null, null)))) {
-            for (String address : watched.brokerAddrs().values()) {
-                var _ = client.invoke(address, request.withField("bname", watched.brokerName()), TIMEOUT_MS)
-                        .thenAccept(response -> {
-                            if (GIVE_OFFSETS.contains(response.code())) {
-                                model.gotOffset(request.code());
-                            }
-                        });
-            }
+            watched.brokerAddrs()
+                    .values()
+                    .forEach(address ->
+                            client.invoke(address, request.withField("bname", watched.brokerName()), TIMEOUT_MS));
         }
+        if (running().anyMatch(ring -> ring.view().committedOffset(group, topic, 0) >= 0)) {
+            model.stored();
+        }
+    }
+
+    private Stream<Ring> running() {
+        return cluster.rings.stream()
+                .flatMap(ring -> ring.replicas.stream())
+                .flatMap(replica -> Stream.ofNullable(replica.ring()));
     }
 }
