@@ -124,8 +124,8 @@ class WatchQueuesIT {
     private static Stream<String> logged(LocalCluster cluster) {
         try (Stream<Path> files = Files.walk(cluster.spec().dir())) {
             List<String> lines = new ArrayList<>();
-            for (Path log :
-                    files.filter(file -> file.endsWith("rocketmq_client.log")).toList()) {
+            for (Path log : files.filter(file -> file.toString().matches(".*/rocketmqlogs/.*\\.log"))
+                    .toList()) {
                 lines.addAll(Files.readAllLines(log, StandardCharsets.ISO_8859_1));
             }
             return lines.stream();

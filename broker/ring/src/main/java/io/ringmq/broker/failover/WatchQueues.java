@@ -1,6 +1,7 @@
 package io.ringmq.broker.failover;
 
 import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.MappingResponder;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.call.WaitingRequests;
 import io.ringmq.broker.runtime.RingRuntime;
@@ -51,7 +52,8 @@ final class WatchQueues {
     /** Wraps the handler of a request code, so that it sees only real queues. */
     RequestHandler serving(int code, RequestHandler handler) {
         if (code == RequestCode.GET_CONSUMER_RUNNING_INFO) {
-            return (request, responder) -> handler.handle(request, new HidingResponder(responder));
+            return (request, responder) ->
+                    handler.handle(request, new MappingResponder(responder, WatchQueues::withoutWatchQueues));
         }
         RequestHandler watching = switch (code) {
             case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> this::hold;
@@ -104,15 +106,10 @@ final class WatchQueues {
     }
 
     /** Removes the watch queues from a consumer's running info, which tools print. */
-    private record HidingResponder(Responder responder) implements Responder.Wrapper {
-        @Override
-        public void reply(Command response) {
-            String info = StandardCharsets.ISO_8859_1
-                    .decode(response.body().duplicate())
-                    .toString();
-            responder.reply(response.withBody(
-                    QUEUE_ENTRIES.matcher(info).replaceAll("").getBytes(StandardCharsets.ISO_8859_1)));
-        }
+    private static Command withoutWatchQueues(Command response) {
+        String info =
+                StandardCharsets.ISO_8859_1.decode(response.body().duplicate()).toString();
+        return response.withBody(QUEUE_ENTRIES.matcher(info).replaceAll("").getBytes(StandardCharsets.ISO_8859_1));
     }
 
     void disconnected(ClientEndpoint client) {

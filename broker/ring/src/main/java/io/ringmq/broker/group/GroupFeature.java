@@ -1,6 +1,7 @@
 package io.ringmq.broker.group;
 
 import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.call.MappingResponder;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.StrictBodies;
 import io.ringmq.broker.cluster.ClusterNodes;
@@ -45,6 +46,8 @@ public final class GroupFeature implements Feature {
      * may fail.
      */
     private static final long WARM_UP_MS = 65_000;
+
+    private static final String NO_CONSUMER = "no consumer for this group, ";
 
     private final RingView view;
     private final GroupMembers membership;
@@ -110,8 +113,7 @@ public final class GroupFeature implements Feature {
         table.on(RequestCode.CHECK_CLIENT_CONFIG, StrictBodies.strict(this::check));
         table.on(
                 RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                GroupWire.trackingUnregistered(
-                        membership, viaLeaderDuringWarmUp(RequestCode.GET_CONSUMER_LIST_BY_GROUP, this::members)));
+                GroupWire.trackingUnregistered(membership, duringWarmUp(withLeadersMembers(), this::members)));
         table.on(RequestCode.GET_CONNECTED_CONSUMERS, exchange == null ? ConsumerExchange::refuse : exchange::handle);
         registerWithWarmUp(table, RequestCode.GET_CONSUMER_CONNECTION_LIST, this::connections);
         registerWithWarmUp(table, RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS, calls::status);
@@ -130,7 +132,7 @@ public final class GroupFeature implements Feature {
     }
 
     private void registerWithWarmUp(FeatureHandlers table, int code, RequestHandler localHandler) {
-        table.on(code, viaLeaderDuringWarmUp(code, localHandler));
+        table.on(code, duringWarmUp(forwarder.forward(code, localHandler), localHandler));
     }
 
     /**
@@ -138,8 +140,7 @@ public final class GroupFeature implements Feature {
      * know them all, and an incomplete list would make consumers rebalance twice. The leader therefore responds until
      * every consumer must have sent a heartbeat, or until the other replicas have reported their consumers.
      */
-    private RequestHandler viaLeaderDuringWarmUp(int code, RequestHandler localHandler) {
-        RequestHandler viaLeader = forwarder.forward(code, localHandler);
+    private RequestHandler duringWarmUp(RequestHandler viaLeader, RequestHandler localHandler) {
         long warmUpEndMs = runtime.uptimeMs().getAsLong() + WARM_UP_MS;
         return (request, responder) -> {
             boolean knowsAll = (exchange != null && exchange.isUpToDate())
@@ -166,12 +167,33 @@ public final class GroupFeature implements Feature {
      */
     private void members(Command request, Responder responder) {
         String group = GetConsumerListHeader.parse(request).consumerGroup();
-        List<String> clientIds = List.copyOf(consumers.members(group).keySet());
-        if (clientIds.isEmpty()) {
-            responder.reply(request.reply(ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group));
-            return;
-        }
-        responder.reply(request.reply(ResponseCode.SUCCESS, null).withBody(new ConsumerListBody(clientIds).encode()));
+        responder.reply(memberList(request, group, consumers.members(group).keySet()));
+    }
+
+    private static Command memberList(Command request, String group, Set<String> clientIds) {
+        return clientIds.isEmpty()
+                ? request.reply(ResponseCode.SYSTEM_ERROR, NO_CONSUMER + group)
+                : request.reply(ResponseCode.SUCCESS, null)
+                        .withBody(new ConsumerListBody(List.copyOf(clientIds)).encode());
+    }
+
+    /** Lists the members that the leader knows together with this replica's, because a new leader may have started later than this replica. */
+    private RequestHandler withLeadersMembers() {
+        RequestHandler viaLeader = forwarder.forward(RequestCode.GET_CONSUMER_LIST_BY_GROUP, this::members);
+        return exchange != null
+                ? viaLeader
+                : (request, responder) -> {
+                    String group = GetConsumerListHeader.parse(request).consumerGroup();
+                    viaLeader.handle(request, new MappingResponder(responder, response -> {
+                        Set<String> all = new TreeSet<>(consumers.members(group).keySet());
+                        if (response.code() == ResponseCode.SUCCESS) {
+                            all.addAll(ConsumerListBody.decode(response.body()).consumerIdList());
+                        } else if (!(NO_CONSUMER + group).equals(response.remark())) {
+                            return response;
+                        }
+                        return memberList(request, group, all);
+                    }));
+                };
     }
 
     /** GET_CONSUMER_CONNECTION_LIST (203): returns a group's consumers and subscriptions, for tools. */

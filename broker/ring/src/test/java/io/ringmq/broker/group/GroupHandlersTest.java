@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -161,6 +162,24 @@ class GroupHandlersTest {
             assertNull(follower.view().group("cg"));
             follower.handle(RequestCode.GET_CONSUMER_LIST_BY_GROUP, new GetConsumerListHeader("cg"))
                     .response(ResponseCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void aReplicaThatHasJustStartedAddsItsMembersToThoseOfTheLeader() {
+        try (TestRing follower = new TestRing()) {
+            follower.peers = (address, request, timeoutMs) ->
+                    CompletableFuture.completedFuture(ring.handle(request).response());
+            follower.leave();
+            follower.handle(heartbeatOf("c1", 1), first).response(ResponseCode.SUCCESS);
+            Supplier<List<String>> listed = () -> ConsumerListBody.decode(
+                            follower.handle(RequestCode.GET_CONSUMER_LIST_BY_GROUP, new GetConsumerListHeader("cg"))
+                                    .response(ResponseCode.SUCCESS)
+                                    .body())
+                    .consumerIdList();
+            assertEquals(List.of("c1"), listed.get());
+            ring.handle(heartbeatOf("c2", 1)).response(ResponseCode.SUCCESS);
+            assertEquals(List.of("c1", "c2"), listed.get());
         }
     }
 
