@@ -30,6 +30,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- ringmq cluster fills in the examples that packages ship. -->
+      <resource>
+        <directory>../../packaging/one-address</directory>
+        <targetPath>io/ringmq/cli/cluster</targetPath>
+        <includes><include>haproxy.cfg</include><include>haproxy.lua</include></includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

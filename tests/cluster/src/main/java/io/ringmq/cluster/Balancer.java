@@ -1,6 +1,7 @@
 package io.ringmq.cluster;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ringmq.admin.balancer.HaproxyConfig;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Daemon;
 import io.ringmq.remoting.access.Credentials;
@@ -17,11 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The haproxy of a cluster {@linkplain ClusterSpec#withOneAddress with one address}. It runs the file that packages ship. */
 public final class Balancer {
@@ -31,10 +30,6 @@ public final class Balancer {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final String MISSING =
             "--one-address needs haproxy on the PATH; on Debian or Ubuntu: apt-get install haproxy";
-    private static final String FIRST_LINE_OF_RING = "frontend ring-0\n";
-
-    /** Clients up to 4.4 connect to a port this far below the one in the route. */
-    private static final int VIP_DISTANCE = 2;
 
     private static final long MAX_CONNECTIONS = 30_000;
     private static final long SPARE_FILES = 300;
@@ -77,7 +72,8 @@ public final class Balancer {
 
     static List<Integer> ports(ClusterSpec spec) {
         return IntStream.range(0, spec.hasOneAddress() ? spec.rings() : 0)
-                .flatMap(ring -> IntStream.of(spec.balancerPort(ring), spec.balancerPort(ring) - VIP_DISTANCE))
+                .flatMap(ring ->
+                        IntStream.of(spec.balancerPort(ring), spec.balancerPort(ring) - HaproxyConfig.VIP_DISTANCE))
                 .boxed()
                 .toList();
     }
@@ -141,26 +137,33 @@ public final class Balancer {
                 + Math.min(MAX_CONNECTIONS, (files - SPARE_FILES) / 2) + "\n\n";
     }
 
-    /** The shipped file with the addresses of a cluster, and its last part once for each ring. */
+    /** The shipped file with the addresses of a cluster. */
     static String config(Path home, ClusterSpec spec) throws IOException {
-        String shipped = Files.readString(home.resolve(SHIPPED).resolve("haproxy.cfg"));
-        int ringAt = shipped.indexOf(FIRST_LINE_OF_RING);
-        String head = shipped.substring(0, ringAt)
-                .replace(
-                        "/opt/ringmq/one-address/haproxy.lua",
-                        shellQuote(home.resolve(SHIPPED).resolve("haproxy.lua")));
-        String rings = IntStream.range(0, spec.rings())
-                .mapToObj(ring -> substitute(shipped.substring(ringAt), addresses(spec, ring)))
-                .collect(Collectors.joining("\n"));
-        return withTimeouts(withTls(head, spec) + rings, spec);
+        String timeoutMs = spec.brokerKeys().get("electionTimeoutMs");
+        return new HaproxyConfig(
+                        shellQuote(home.resolve(SHIPPED).resolve("haproxy.lua")),
+                        authority(spec),
+                        null,
+                        timeoutMs == null ? null : Long.valueOf(timeoutMs),
+                        IntStream.range(0, spec.rings())
+                                .mapToObj(ring -> frontend(spec, ring))
+                                .toList())
+                .fill(Files.readString(home.resolve(SHIPPED).resolve("haproxy.cfg")));
     }
 
-    /** Raises the timeouts of the health checks to the election timeout of the cluster, as the manual advises. */
-    private static String withTimeouts(String text, ClusterSpec spec) {
-        String timeoutMs = spec.brokerKeys().get("electionTimeoutMs");
-        return timeoutMs == null
-                ? text
-                : text.replaceAll("(timeout connect|timeout check|check inter) \\d+ms", "$1 " + timeoutMs + "ms");
+    private static HaproxyConfig.Frontend frontend(ClusterSpec spec, int ring) {
+        return new HaproxyConfig.Frontend(
+                spec.ringName(ring),
+                spec.placement().namesrvHost(),
+                spec.balancerPort(ring),
+                true,
+                IntStream.range(0, ClusterSpec.NODES)
+                        .mapToObj(node -> new HaproxyConfig.Server(
+                                "n" + node,
+                                spec.placement().hostOf(node),
+                                spec.clientPort(node, ring),
+                                spec.httpPort(node)))
+                        .toList());
     }
 
     /** A whole configuration from the shipped file for gRPC clients, on the address of the first ring's balancer. */
@@ -171,47 +174,19 @@ public final class Balancer {
         for (int node = 0; node < ClusterSpec.NODES; node++) {
             values.put("192.0.2.1" + node + ":8081 port 5557", spec.grpcAddress(node) + " port " + spec.httpPort(node));
         }
+        String shipped = Files.readString(home.resolve(SHIPPED).resolve("haproxy-grpc.cfg"));
         return global("stderr")
-                + withTls(
-                        substitute(Files.readString(home.resolve(SHIPPED).resolve("haproxy-grpc.cfg")), values), spec);
+                + HaproxyConfig.withTls(HaproxyConfig.substitute(shipped, values), authority(spec), null);
     }
 
-    private static String withTls(String text, ClusterSpec spec) {
-        if (!"enforcing".equalsIgnoreCase(spec.brokerKeys().get(ClusterSecurity.TLS_MODE))) {
-            return text;
-        }
-        return substitute(
-                text,
-                Map.of(
-                        "#default-server check-ssl",
-                        "default-server check-ssl",
-                        "/etc/ringmq/authority.pem",
-                        shellQuote(spec.security().authority())));
+    private static @Nullable String authority(ClusterSpec spec) {
+        return "enforcing".equalsIgnoreCase(spec.brokerKeys().get(ClusterSecurity.TLS_MODE))
+                ? shellQuote(spec.security().authority())
+                : null;
     }
 
     private static String shellQuote(Path file) {
         return "'" + file.toString().replace("'", "'\\''") + "'";
-    }
-
-    private static Map<String, String> addresses(ClusterSpec spec, int ring) {
-        Map<String, String> values = new HashMap<>();
-        values.put("ring-0", spec.ringName(ring));
-        values.put("192.0.2.100:10911", spec.balancerAddress(ring));
-        values.put(
-                "192.0.2.100:10909", spec.placement().namesrvHost() + ":" + (spec.balancerPort(ring) - VIP_DISTANCE));
-        for (int node = 0; node < ClusterSpec.NODES; node++) {
-            String example = "192.0.2.1" + node;
-            values.put(example + ":10911 port 5557", spec.clientAddress(node, ring) + " port " + spec.httpPort(node));
-            values.put(example + ":5557", spec.httpAddress(node));
-        }
-        return values;
-    }
-
-    private static String substitute(String text, Map<String, String> values) {
-        String examples = values.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|"));
-        return Pattern.compile(examples)
-                .matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(values.get(found.group())));
     }
 
     /** Returns the status lines, which are empty for a cluster without a balancer. */

@@ -11,6 +11,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -41,7 +42,8 @@ final class ModeConsumers {
             stops.add(new Polling().start(mode));
             return;
         }
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group(mode));
+        DefaultMQPushConsumer consumer =
+                new DefaultMQPushConsumer(group(mode), Clients.signer(options), new AllocateMessageQueueAveragely());
         configure(consumer, mode);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(options.required("feed"), "*");

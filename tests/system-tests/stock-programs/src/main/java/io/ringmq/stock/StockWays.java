@@ -29,7 +29,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  *
  * <p>Options beside those of {@link Producers}: {@code topic}; {@code transactions}, {@code requests} and {@code feed},
  * which name separate topics; {@code consumers}, the comma-separated {@linkplain ModeConsumers modes of consuming} the
- * feed; both may be omitted; {@code prefix} of the ids, which the mode follows; {@code pause-ms} after each message
+ * feed; both may be omitted; {@code ways}, the comma-separated modes of sending (all); {@code prefix} of the ids, which the mode follows; {@code pause-ms} after each message
  * (50); {@code shared} true to add a producer that shares its client instance with the push consumer.
  *
  * <p>Events: {@code ready}; {@code begun} with id (comma-separated for a batch), way, and key, whose messages belong in
@@ -58,8 +58,10 @@ final class StockWays {
         List<DefaultMQProducer> producers = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         String consuming = options.text("consumers", "");
+        String ways = options.text("ways", "");
         for (SendMode mode : SendMode.values()) {
-            if ((mode != SendMode.REQUEST || hasRequests())
+            if ((ways.isEmpty() || Arrays.asList(ways.split(",")).contains(mode.toString()))
+                    && (mode != SendMode.REQUEST || hasRequests())
                     && (mode != SendMode.SHARED || options.flag("shared"))
                     && (mode != SendMode.FEED || !options.text("feed", "").isEmpty())) {
                 DefaultMQProducer producer = start(mode);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ final class AddNodeCommand implements Callable<Integer> {
                 .toList();
         NodeSettingsFile settings = settings(nodes, peers, ports);
         nodes.write(List.of(settings), true, certificates, session);
-        report(settings, nodes.folderOf(settings.self()));
+        report(settings, nodes.folderOf(settings.self()), nodes.haproxy().update());
         for (Member member : NewNodes.listedMembers(peers)) {
             if (nodes.withFolder().stream().noneMatch(kept -> kept.id().equals(member.id()))) {
                 session.output().note("The member " + member.id() + " has no folder here, and counts as removed.");
@@ -110,7 +111,7 @@ final class AddNodeCommand implements Callable<Integer> {
                 self, nodes.externalHost(external), members, List.copyOf(nameservers), model.sharedFor(ports));
     }
 
-    private void report(NodeSettingsFile settings, Path folder) {
+    private void report(NodeSettingsFile settings, Path folder, Optional<String> haproxy) {
         Member self = settings.self();
         Output output = session.output();
         output.done(
@@ -119,9 +120,11 @@ final class AddNodeCommand implements Callable<Integer> {
                         .with("node", self.id())
                         .with("host", self.host())
                         .with("folder", folder.toString())
-                        .with("raftAddress", self.raftAddress()));
+                        .with("raftAddress", self.raftAddress())
+                        .with("haproxyChanged", haproxy.isPresent()));
         if (!output.isJson()) {
             output.line("1. Copy the folder to " + self.host() + ", and start the node as you started the others.");
+            haproxy.ifPresent(advice -> output.line("   " + advice));
             output.line("2. Run: ringmq admin add " + self.raftAddress());
             output.line("   Or, to move the replicas of a node here: ringmq admin replace NODE " + self.raftAddress()
                     + (rings.size() == 1 ? " --ring " + rings.get(0) : ""));

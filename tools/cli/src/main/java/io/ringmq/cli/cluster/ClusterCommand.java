@@ -30,6 +30,7 @@ public final class ClusterCommand {
                 .addSubcommand(new SpreadCommand(session))
                 .addSubcommand(new RetireRingCommand(session))
                 .addSubcommand(new CheckRingsCommand(session))
+                .addSubcommand(new HaproxyCommand(session))
                 .addSubcommand(new RenewCommand(session))
                 .addSubcommand(new MetricsTokenCommand(session))
                 .addSubcommand(new SecretsCommand(session));

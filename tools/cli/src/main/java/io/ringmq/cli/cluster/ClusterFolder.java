@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -64,7 +65,14 @@ record ClusterFolder(Path dir) {
      */
     List<Path> setRings(Map<String, String> values) throws IOException {
         List<Path> changed = new ArrayList<>();
-        for (Map.Entry<Path, NodeSettingsFile> node : nodes().entrySet()) {
+        Map<Path, NodeSettingsFile> nodes = nodes();
+        haproxy()
+                .check(nodes.values().stream()
+                        .map(node -> Optional.ofNullable(values.get(node.self().id()))
+                                .map(value -> node.with(Map.of("rings", value)))
+                                .orElse(node))
+                        .toList());
+        for (Map.Entry<Path, NodeSettingsFile> node : nodes.entrySet()) {
             String value = values.get(node.getValue().self().id());
             if (value != null && !value.equals(node.getValue().shared().get("rings"))) {
                 Path file = node.getKey().resolve(NodeSettingsFile.FILE);
@@ -78,6 +86,10 @@ record ClusterFolder(Path dir) {
 
     private String notACluster(String reason) {
         return dir + " " + reason + "; --dir must name the folder that 'ringmq cluster init' wrote";
+    }
+
+    HaproxyFolder haproxy() {
+        return new HaproxyFolder(this);
     }
 
     Authority authority() {

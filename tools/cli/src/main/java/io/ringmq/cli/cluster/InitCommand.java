@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,6 +67,9 @@ final class InitCommand implements Callable<Integer> {
     private boolean open;
 
     @Mixin
+    private final RingAddressOptions ringAddress = new RingAddressOptions();
+
+    @Mixin
     private final CertificateOptions certificates = new CertificateOptions();
 
     InitCommand(Session session) {
@@ -105,7 +109,8 @@ final class InitCommand implements Callable<Integer> {
         List<String> hosts = Hosts.external(external, members.size());
         List<NodeSettingsFile> settings = new ArrayList<>();
         for (Member member : members) {
-            NodeSettingsFile node = NodeSettingsFile.founding(member, hosts.get(settings.size()), members, !open);
+            NodeSettingsFile node = NodeSettingsFile.founding(member, hosts.get(settings.size()), members, !open)
+                    .with(ringAddress.settings());
             node.checkExternalAgainst(settings);
             settings.add(node);
         }
@@ -123,7 +128,7 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private Map<String, String> files(List<NodeSettingsFile> settings) throws GeneralSecurityException {
+    private Map<String, String> files(List<NodeSettingsFile> settings) throws IOException, GeneralSecurityException {
         String adminKey = newAdminKey();
         Map<String, String> shared = new HashMap<>(Map.of(ClusterFolder.ADMIN_KEY, adminKey));
         Map<String, String> files = new HashMap<>();
@@ -137,12 +142,18 @@ final class InitCommand implements Callable<Integer> {
             shared.put(ClusterFolder.AUTHORITY_CERTIFICATE, Authority.pem(authority.certificate()));
             shared.put(ClusterFolder.SUPER_USER, newSuperUser());
             for (NodeSettingsFile node : settings) {
+                List<String> names = Stream.concat(node.externalHosts().stream(), ringAddress.host().stream())
+                        .toList();
                 certificates
-                        .newFiles(authority, node.self(), node.externalHosts(), now)
+                        .newFiles(authority, node.self(), names, now)
                         .forEach((name, text) -> files.put(node.self().id() + "/" + name, text));
             }
         }
         files.putAll(shared);
+        if (ringAddress.host().isPresent()) {
+            HaproxyFolder.files(settings, shared.get(ClusterFolder.AUTHORITY_CERTIFICATE))
+                    .forEach((name, text) -> files.put(HaproxyFolder.NAME + "/" + name, text));
+        }
         for (NodeSettingsFile node : settings) {
             String folder = node.self().id() + "/";
             shared.forEach((name, text) -> files.put(folder + name, text));
@@ -207,6 +218,7 @@ final class InitCommand implements Callable<Integer> {
                     .with("nodes", table)
                     .with("namesrv", nameservers(members))
                     .with("externalNamesrv", String.join(";", outside))
+                    .with("ringAddress", ringAddress.host().orElse(null))
                     .with("console", console)
                     .with("metricsTokenFile", open ? null : tokenFile)
                     .with("profile", profile)
@@ -214,12 +226,7 @@ final class InitCommand implements Callable<Integer> {
             return;
         }
         output.print(table, "");
-        output.line("");
-        output.line("To install and start all nodes through ssh, run the tarball's script:");
-        output.line("  install.sh --cluster " + dir);
-        output.line("Or copy each folder to its host, and run one of these commands there:");
-        output.line("  install.sh --node FOLDER");
-        output.line("  ringmq broker --config FOLDER/" + NodeSettingsFile.FILE);
+        describeStart();
         output.line(
                 current
                         ? "Commands use the new profile " + profile + ". To check the cluster: ringmq cluster status"
@@ -239,6 +246,17 @@ final class InitCommand implements Callable<Integer> {
             output.note("The cluster is open: anyone who reaches a node can read and write.");
         }
         noteOverrides(members);
+    }
+
+    private void describeStart() {
+        Output output = session.output();
+        output.line("");
+        output.line("To install and start all nodes through ssh, run the tarball's script:");
+        output.line("  install.sh --cluster " + dir);
+        output.line("Or copy each folder to its host, and run one of these commands there:");
+        output.line("  install.sh --node FOLDER");
+        output.line("  ringmq broker --config FOLDER/" + NodeSettingsFile.FILE);
+        ringAddress.report(output, new ClusterFolder(dir).haproxy());
     }
 
     private void noteOverrides(List<Member> members) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the folders of further nodes, with what they must share with the nodes that have one. It changes no other folder. */
+/** Writes the folders of further nodes, with what they must share with the nodes that have one. It changes no other node's folder. */
 final class NewNodes {
     private final ClusterFolder cluster;
     private final Map<Path, NodeSettingsFile> nodes;
@@ -101,6 +101,10 @@ final class NewNodes {
         return "";
     }
 
+    HaproxyFolder haproxy() {
+        return cluster.haproxy();
+    }
+
     Path folderOf(Member node) {
         return cluster.dir().resolve(node.id());
     }
@@ -122,6 +126,7 @@ final class NewNodes {
             files.put(NodeSettingsFile.FILE, node.text(join));
             folders.put(folderOf(node.self()), files);
         }
+        cluster.haproxy().check(others);
         for (Map.Entry<Path, Map<String, String>> folder : folders.entrySet()) {
             ClusterFolder.create(folder.getKey(), folder.getValue());
         }

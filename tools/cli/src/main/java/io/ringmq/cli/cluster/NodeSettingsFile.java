@@ -11,6 +11,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -30,15 +32,17 @@ record NodeSettingsFile(
     static final String FILE = "broker.properties";
     static final int HTTP_PORT = 5557;
     static final String NAMESERVER_KEY = "embeddedNamesrvPort";
+    static final String RING_ADDRESS = "ringAddress";
+    static final String BALANCERS = "proxyProtocolFrom";
 
     private static final String RINGS = "rings";
     private static final String DEFAULT_RINGS = "ring-0:10911";
-    private static final String RING_ADDRESS = "ringAddress";
     private static final String EXTERNAL_RING_ADDRESS = "externalRingAddress";
 
     private static final String NAMESERVER_PORT = "9876";
     private static final String EXTERNAL_NAMESERVER_PORT = "19876";
     private static final Pattern MEMBER = Pattern.compile("([^=]+)=(.+):(\\d{1,5})");
+    private static final Pattern ADDRESS = Pattern.compile("(?:([^=]+)=)?(\\[.+]|[^:]+|.+)(?::(\\d{1,5}))?");
 
     /** The keys that a new node does not take over from another one. */
     private static final Set<String> OWN_KEYS = Set.of(
@@ -51,6 +55,9 @@ record NodeSettingsFile(
             "externalAddress",
             "zone",
             "dataDir");
+
+    /** The address of a ring in routes. */
+    record Address(String host, int port) {}
 
     /** Returns the settings of a node of a new cluster. */
     static NodeSettingsFile founding(Member self, String external, List<Member> members, boolean secured) {
@@ -183,8 +190,39 @@ record NodeSettingsFile(
         return kept.isEmpty() ? null : kept;
     }
 
+    /** Returns a copy with further shared settings. */
+    NodeSettingsFile with(Map<String, String> settings) {
+        Map<String, String> values = new LinkedHashMap<>(shared);
+        values.putAll(settings);
+        return new NodeSettingsFile(self, external, members, nameservers, values);
+    }
+
+    /** Returns a shared setting, or an empty string if it is missing or {@code none}. */
+    String setting(String key) {
+        try {
+            String value = SettingValues.plain(shared.getOrDefault(key, ""));
+            return value.equalsIgnoreCase("none") ? "" : value;
+        } catch (IllegalArgumentException e) {
+            throw new CliException(key + " of the node " + self.id() + " " + e.getMessage(), e);
+        }
+    }
+
     boolean hasRingAddress() {
-        return !shared.getOrDefault(RING_ADDRESS, "none").equalsIgnoreCase("none");
+        return !setting(RING_ADDRESS).isEmpty();
+    }
+
+    /** Returns the address that {@code ringAddress} gives one of the node's rings. */
+    Optional<Address> ringAddress(String ring) {
+        return (hasRingAddress() ? SettingValues.list(setting(RING_ADDRESS)) : List.<String>of())
+                .stream()
+                        .map(ADDRESS::matcher)
+                        .filter(entry -> entry.matches() && (entry.group(1) == null || ring.equals(entry.group(1))))
+                        .findFirst()
+                        .map(entry -> new Address(
+                                entry.group(2),
+                                entry.group(3) == null
+                                        ? Objects.requireNonNull(rings().get(ring))
+                                        : Integer.parseInt(entry.group(3))));
     }
 
     /** Returns the port of the embedded nameserver, or an empty string if there is none. */

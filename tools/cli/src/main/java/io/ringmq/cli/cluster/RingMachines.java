@@ -82,7 +82,11 @@ final class RingMachines {
         missing.forEach(node -> session.output()
                 .note("Wrote " + folders.folderOf(node.self()) + " for "
                         + node.self().host() + "."));
-        if (!missing.isEmpty() && model.hasRingAddress()) {
+        folders.haproxy()
+                .update()
+                .ifPresent(advice -> session.output().note(advice + " Do that before the new nodes start."));
+        boolean served = folders.haproxy().exists() && shared.containsKey(NodeSettingsFile.RING_ADDRESS);
+        if (!missing.isEmpty() && model.hasRingAddress() && !served) {
             session.output()
                     .note("The other rings have a ringAddress. Check that setting in the new folders, and add " + ring
                             + " to the balancer before its nodes start.");

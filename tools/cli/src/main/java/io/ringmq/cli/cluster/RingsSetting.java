@@ -44,9 +44,11 @@ final class RingsSetting {
                 nodes.computeIfAbsent(value, any -> new ArrayList<>()).add(node));
         nodes.forEach((value, ids) -> output.note("Set on " + String.join(", ", ids) + ": rings=" + value));
         if (dir != null) {
-            for (Path file : new ClusterFolder(dir.normalize()).setRings(values)) {
+            ClusterFolder cluster = new ClusterFolder(dir.normalize());
+            for (Path file : cluster.setRings(values)) {
                 output.note("Wrote " + file + "; copy it to its node.");
             }
+            cluster.haproxy().update().ifPresent(output::note);
         }
     }
 }

@@ -134,6 +134,37 @@ class RingMachinesTest {
     }
 
     @Test
+    void haproxyGetsEachNewRingUnlessItsPortIsTaken() throws IOException {
+        for (String node : List.of("n0", "n1", "n2")) {
+            Files.writeString(file(node + "/broker.properties"), "ringAddress=lb\n", StandardOpenOption.APPEND);
+        }
+        assertEquals(
+                0,
+                TestRun.of(home, Map.of(), "", "cluster", "haproxy", "--dir", "prod")
+                        .exitCode());
+
+        assertFails(ADD + " --port 10911", "haproxy cannot serve b on port 10911 and ring-0 on port 10911");
+        assertFails("add-ring c --port 10913 --dir prod", "its port and the one two below it");
+        assertFalse(Files.readString(file("n0/broker.properties")).contains("10913"));
+        assertFalse(Files.exists(file("n3")));
+        String advice = connect(ADD + " --port 10931").err();
+
+        assertTrue(advice.contains("restart haproxy") && !advice.contains("Check that setting"), advice);
+        String text = Files.readString(file("haproxy.d/ringmq.cfg"));
+        for (String line :
+                List.of("frontend b", "bind :10931", "server n5 f:10931 port 5557", "server n0 x:10911 port 5557")) {
+            assertTrue(text.contains(line + "\n"), text);
+        }
+        assertFalse(text.contains("server n0 x:10931"), text);
+
+        assertTrue(connect("add-ring room@c --port 10941 --dir prod").err().contains("restart haproxy"));
+        text = Files.readString(file("haproxy.d/ringmq.cfg"));
+        for (String line : List.of("frontend room.c", "GET /leader?ring=room@c", "server n0 x:10941 port 5557")) {
+            assertTrue(text.contains(line + "\n"), text);
+        }
+    }
+
+    @Test
     void aRepeatedCommandWritesOnlyWhatIsMissing() throws IOException {
         assertEquals(3, connect(ADD).exitCode());
         String key = Files.readString(file("n3/node.key"));
