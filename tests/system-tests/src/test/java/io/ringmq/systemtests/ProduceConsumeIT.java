@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,6 +72,41 @@ class ProduceConsumeIT {
                         "\"tag\":\"paid\",\"keys\":[\"a\",\"b\"],\"orderingKey\":\"o\",\"properties\":{\"region\":\"eu=west\"}"),
                 printed);
         assertFalse(printed.contains("\u009b"));
+    }
+
+    @Test
+    void aCopyKeepsTheOrderOfEachQueue() {
+        ringmq.ok("topic create cli-queues cli-queues-same --queues 4");
+        ringmq.ok("topic create cli-queues-fewer --queues 3");
+        for (int queue = 0; queue < 4; queue++) {
+            String prefix = queue + "-";
+            String lines = IntStream.range(0, 700)
+                    .mapToObj(number -> (number % 2 == 0 ? prefix + number : "") + ":" + prefix + number + "\n")
+                    .collect(Collectors.joining());
+            ringmq.run("produce cli-queues -K: --queue " + queue, lines).ok();
+        }
+        String printed = ringmq.ok("consume cli-queues --json");
+
+        ringmq.run("produce cli-queues-same --json --keep-queues", printed).ok();
+        ringmq.run("produce cli-queues-fewer --json --keep-queues", printed).ok();
+
+        for (int queue = 0; queue < 4; queue++) {
+            String prefix = queue + "-";
+            String original = ringmq.ok("consume cli-queues --queue " + queue);
+            assertEquals(700, original.lines().count());
+            assertEquals(original, ringmq.ok("consume cli-queues-same --queue " + queue));
+            assertEquals(
+                    original.lines().toList(),
+                    ringmq.ok("consume cli-queues-fewer --queue " + queue % 3)
+                            .lines()
+                            .filter(line -> line.startsWith(prefix))
+                            .toList());
+        }
+        ringmq.fails(2, "produce cli-queues --keep-queues", "add --json");
+        CommandRun bare = ringmq.run("produce cli-queues --json --keep-queues", "{\"body\":\"x\"}\n");
+        assertTrue(
+                bare.exitCode() == 1 && bare.err().contains("line 1: the object has no number in queue"),
+                bare::toString);
     }
 
     @Test

@@ -60,9 +60,20 @@ public final class MessageJson {
     private @Nullable String orderingKey;
     private @Nullable String liteTopic;
     private @Nullable Integer priority;
+    private String ring = "";
+    private @Nullable Integer queue;
     private int flag;
     private boolean hasId;
     private @Nullable String unknownMember;
+
+    /**
+     * A parsed line.
+     *
+     * @param ring the ring that stored the message; empty if the line does not say
+     * @param queue the id of the queue that stored it; null if the line does not say
+     */
+    public record Line(
+            Message message, String ring, @Nullable Integer queue) {}
 
     private MessageJson(JsonParser json, String line) {
         this.json = json;
@@ -99,12 +110,12 @@ public final class MessageJson {
     }
 
     /**
-     * Parses a line into a message, ignoring where and when it was stored. An unknown member is rejected as a typo,
+     * Parses a line. An unknown member is rejected as a typo,
      * unless the line has an {@code id}, which shows that a command printed it.
      *
      * @throws IllegalArgumentException if the line is invalid; the message is worded to follow "line 7: "
      */
-    public static Message parse(String topic, String line) {
+    public static Line parse(String topic, String line) {
         try {
             return parseJson(topic, line);
         } catch (StreamConstraintsException e) {
@@ -122,7 +133,7 @@ public final class MessageJson {
         }
     }
 
-    private static Message parseJson(String topic, String line) throws IOException {
+    private static Line parseJson(String topic, String line) throws IOException {
         try (JsonParser json = FACTORY.createParser(line)) {
             return new MessageJson(json, line).read(topic);
         } catch (JsonProcessingException e) {
@@ -137,7 +148,7 @@ public final class MessageJson {
         }
     }
 
-    private Message read(String topic) throws IOException {
+    private Line read(String topic) throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
             throw new IllegalArgumentException(
                     "not a JSON object; --json reads one per line, such as {\"body\":\"hello\"}; jq -c '.[]'"
@@ -160,7 +171,7 @@ public final class MessageJson {
             throw new IllegalArgumentException("the member '" + TerminalText.truncate(unknownMember, MAX_NAME_CHARS)
                     + "' is unknown; a message has " + MEMBERS);
         }
-        return message(new Message(topic, body, Map.of(), flag));
+        return new Line(message(new Message(topic, body, Map.of(), flag)), ring, queue);
     }
 
     private Message message(Message bare) {
@@ -198,13 +209,29 @@ public final class MessageJson {
             case "properties" -> readProperties();
             case "priority" -> priority = readInt(name);
             case "flag" -> flag = readInt(name);
-            case "topic", "ring", "queue", "offset", "storedAt", "systemProperties" -> json.skipChildren();
+            case "ring", "queue" -> readPlace(name);
+            case "topic", "offset", "storedAt", "systemProperties" -> json.skipChildren();
             default -> {
                 hasId |= name.equals("id");
                 unknownMember = name;
                 json.skipChildren();
             }
         }
+    }
+
+    /** Skips a value of another type, because most commands do not use the place. */
+    private void readPlace(String name) throws IOException {
+        if (name.equals("ring") && json.currentToken() == JsonToken.VALUE_STRING) {
+            ring = json.getText();
+        } else if (name.equals("queue") && isInt() && json.getIntValue() >= 0) {
+            queue = json.getIntValue();
+        } else {
+            json.skipChildren();
+        }
+    }
+
+    private boolean isInt() throws IOException {
+        return json.currentToken() == JsonToken.VALUE_NUMBER_INT && json.getNumberType() == JsonParser.NumberType.INT;
     }
 
     private void readBody(String name) throws IOException {
@@ -272,7 +299,7 @@ public final class MessageJson {
     }
 
     private int readInt(String name) throws IOException {
-        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getNumberType() != JsonParser.NumberType.INT) {
+        if (!isInt()) {
             throw new IllegalArgumentException(name + " is not a 32-bit integer");
         }
         return json.getIntValue();

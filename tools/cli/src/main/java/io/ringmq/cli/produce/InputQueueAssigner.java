@@ -59,6 +59,11 @@ final class InputQueueAssigner {
         return new Keyed(firstHashes.contains(key.hashCode()) ? ofRun(0) : QueueSelector.byKey(key));
     }
 
+    /** Returns the selector for a message that stays with the others of its queue. */
+    QueueSelector next(SourceQueue source) {
+        return new Keyed(source);
+    }
+
     /** Returns the key within which a message keeps its order, or null if it has none. */
     static @Nullable String keyOf(Message message) {
         if (message.liteTopic() != null) {

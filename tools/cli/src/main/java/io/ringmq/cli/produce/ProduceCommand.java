@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
             "  ringmq produce orders 'order 17' --tag paid --key order-17 --property region=eu",
             "  printf 'tea:3\\ncup:5\\n' | ringmq produce prices -K:",
             "  ringmq produce images --file logo.png --whole",
-            "  ringmq consume orders --json | ringmq produce archive --json"
+            "  ringmq consume orders --json | ringmq produce archive --json --keep-queues"
         })
 public final class ProduceCommand implements Callable<Integer> {
     /** The highest {@code maxMessageBytes} of a broker. */
@@ -114,6 +114,12 @@ public final class ProduceCommand implements Callable<Integer> {
             paramLabel = "[RING:]ID",
             description = "send to this queue")
     private @Nullable String queue;
+
+    @Option(
+            names = "--keep-queues",
+            description =
+                    "with --json: send each line to the queue that it names, which keeps the order of every queue")
+    private boolean keepQueues;
 
     @Option(
             names = "--ordering-key",
@@ -207,6 +213,10 @@ public final class ProduceCommand implements Callable<Integer> {
         if (keySeparator != null && (keySeparator.isEmpty() || whole || json || csv || !keys.isEmpty())) {
             throw CliException.usage("--key-separator needs a text, as in -K:, and cannot be combined with --key,"
                     + " --whole, --csv or --json");
+        }
+        if (keepQueues && (!isImport() || queue != null || orderingKey != null || priority != null)) {
+            throw CliException.usage("--keep-queues copies the lines of 'consume --json' from a file or standard input;"
+                    + " add --json, and leave out messages, --whole, --queue, --ordering-key and --priority");
         }
         if (queue != null && !queue.matches("(.+:)?\\d+")) {
             throw CliException.usage("--queue takes a number, or a ring and a number, as in ring-0:3");
@@ -328,7 +338,7 @@ public final class ProduceCommand implements Callable<Integer> {
                     throw new IllegalArgumentException(
                             "it ends inside a quoted field; add --csv to keep each record whole, or pass the file as standard input to send each line");
                 }
-                pipeline.send(lines.number(), message(line));
+                send(pipeline, lines.number(), line);
             }
         } catch (IllegalArgumentException | IOException e) {
             throw pipeline.badInput(lines.number(), e);
@@ -341,7 +351,7 @@ public final class ProduceCommand implements Callable<Integer> {
     private void sendArguments(SendPipeline pipeline) throws IOException {
         for (int number = 1; number <= arguments.size(); number++) {
             try {
-                pipeline.send(number, message(arguments.get(number - 1)));
+                send(pipeline, number, arguments.get(number - 1));
             } catch (IllegalArgumentException e) {
                 throw pipeline.badInput(number, e);
             }
@@ -362,11 +372,24 @@ public final class ProduceCommand implements Callable<Integer> {
         return new MessageAttributes(null, key, null, null, Map.of()).applyTo(Message.of(topic, body));
     }
 
-    private Message message(String text) throws IOException {
-        if (keySeparator != null) {
-            return withOptions(keyed(text, keySeparator.replace("\\t", "\t")));
+    private void send(SendPipeline pipeline, long number, String text) throws IOException {
+        if (!session.output().isJson()) {
+            Message message =
+                    keySeparator == null ? Message.of(topic, text) : keyed(text, keySeparator.replace("\\t", "\t"));
+            pipeline.send(number, withOptions(message));
+            return;
         }
-        return withOptions(session.output().isJson() ? MessageJson.parse(topic, text) : Message.of(topic, text));
+        MessageJson.Line line = MessageJson.parse(topic, text);
+        pipeline.send(number, withOptions(line.message()), keepQueues ? sourceOf(line) : null);
+    }
+
+    private static SourceQueue sourceOf(MessageJson.Line line) {
+        Integer id = line.queue();
+        if (id == null) {
+            throw new IllegalArgumentException(
+                    "the object has no number in queue, as 'consume --json' prints it; add one, or leave out --keep-queues");
+        }
+        return new SourceQueue(line.ring(), id);
     }
 
     private Message withOptions(Message message) {

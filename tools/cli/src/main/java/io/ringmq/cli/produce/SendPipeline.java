@@ -56,7 +56,18 @@ final class SendPipeline {
     }
 
     private record Pending(
-            long number, int bytes, Message message, QueueSelector selector, CompletableFuture<SendReceipt> receipt) {}
+            long number,
+            int bytes,
+            Message message,
+            @Nullable SourceQueue source,
+            QueueSelector selector,
+            CompletableFuture<SendReceipt> receipt) {
+        /** Returns what the messages have in common that keep their order, or null if this one keeps none. */
+        @Nullable
+        Object orderKey() {
+            return source == null ? InputQueueAssigner.keyOf(message) : source;
+        }
+    }
 
     /**
      * Creates a pipeline.
@@ -83,12 +94,17 @@ final class SendPipeline {
         return sent;
     }
 
+    void send(long number, Message message) {
+        send(number, message, null);
+    }
+
     /**
      * Sends a message, and blocks while too many are in flight.
      *
+     * @param source the queue whose order the message keeps; null if its key decides
      * @throws IllegalArgumentException if the SDK rejects the message
      */
-    void send(long number, Message message) {
+    void send(long number, Message message, @Nullable SourceQueue source) {
         int bodyBytes = message.body().remaining();
         // The first message, or the largest so far, is the most likely to be refused, so it is sent on its own.
         boolean alone = bodyBytes > largestAcceptedBytes;
@@ -99,8 +115,8 @@ final class SendPipeline {
         for (Map.Entry<String, String> property : message.properties().entrySet()) {
             bytes += property.getKey().length() + property.getValue().length();
         }
-        QueueSelector selector = queues.next(message);
-        pending.add(new Pending(number, bytes, message, selector, producer.apply(message, selector)));
+        QueueSelector selector = source == null ? queues.next(message) : queues.next(source);
+        pending.add(new Pending(number, bytes, message, source, selector, producer.apply(message, selector)));
         pendingBytes += bytes;
         while (!pending.isEmpty()
                 && (alone || isFull() || pending.element().receipt.isDone())) {
@@ -188,9 +204,9 @@ final class SendPipeline {
      */
     private boolean canResend(Pending oldest) throws InterruptedException {
         if (oldest.number > resendableUpTo) {
-            Set<String> refusedKeys = new HashSet<>();
+            Set<Object> refusedKeys = new HashSet<>();
             for (Pending each : pending) {
-                String key = InputQueueAssigner.keyOf(each.message);
+                Object key = each.orderKey();
                 boolean refused = !mayBeStored(each);
                 if (key != null && refused) {
                     refusedKeys.add(key);

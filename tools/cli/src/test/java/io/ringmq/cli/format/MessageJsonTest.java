@@ -41,7 +41,7 @@ class MessageJsonTest {
                         .withKeys("17")
                         .withProperty("price", "1.10")
                         .withProperty("id", "9007199254740993"),
-                MessageJson.parse("t", """
+                parse("""
                         {"bodyBase64":"AP8=", "tag":null, "keys":17, "properties":{"price":1.10,"id":9007199254740993}}"""));
     }
 
@@ -58,7 +58,7 @@ class MessageJsonTest {
     void aJsonBodyIsSentAsWritten(String body) {
         assertEquals(
                 Message.of("t", body).withProperty("body", "😀").withKeys("k"),
-                MessageJson.parse("t", "{\"properties\":{\"body\":\"😀\"},\"body\": " + body + " ,\"keys\":\"k\"}"));
+                parse("{\"properties\":{\"body\":\"😀\"},\"body\": " + body + " ,\"keys\":\"k\"}"));
     }
 
     /** The parser reads a long line in pieces of 4,000 characters. */
@@ -66,17 +66,14 @@ class MessageJsonTest {
     void aJsonBodyMayBeLargeAndStartAnywhere() {
         String body = "[" + "1,".repeat(100_000) + "1]";
         for (int spaces = 3_980; spaces < 4_010; spaces++) {
-            assertEquals(
-                    Message.of("t", body),
-                    MessageJson.parse("t", "{" + " ".repeat(spaces) + "\"body\":" + body + " }"));
+            assertEquals(Message.of("t", body), parse("{" + " ".repeat(spaces) + "\"body\":" + body + " }"));
         }
     }
 
     @Test
     void printedLineMayHaveExtraFields() {
         assertEquals(
-                Message.of("t", "x"),
-                MessageJson.parse("t", "{\"consumedBy\":[{}],\"id\":\"A\",\"topic\":\"old\",\"body\":\"x\"}"));
+                Message.of("t", "x"), parse("{\"consumedBy\":[{}],\"id\":\"A\",\"topic\":\"old\",\"body\":\"x\"}"));
     }
 
     @ParameterizedTest
@@ -92,7 +89,7 @@ class MessageJsonTest {
                 RowProperties.TTL_MS, "60000");
         for (String body : List.of("", "\0", "\uFEFFa\r\n\u2028")) {
             Message message = new Message("t", UTF_8.encode(body), properties, 7);
-            assertEquals(message, MessageJson.parse("t", printed(message)));
+            assertEquals(message, parse(printed(message)));
         }
     }
 
@@ -156,8 +153,8 @@ class MessageJsonTest {
             {"body":"a","properties":{"region":""}} | 'region' is empty
             """)
     void aBadLineIsExplained(String line, String part) {
-        String reason = String.valueOf(assertThrows(IllegalArgumentException.class, () -> MessageJson.parse("t", line))
-                .getMessage());
+        String reason = String.valueOf(
+                assertThrows(IllegalArgumentException.class, () -> parse(line)).getMessage());
         assertTrue(reason.contains(part), reason);
     }
 
@@ -169,7 +166,7 @@ class MessageJsonTest {
                 .mapToObj(i -> "\"" + Integer.toString(i, 36) + "\":1")
                 .collect(Collectors.joining(",", "{\"body\":\"x\",\"properties\":{", "}}"));
         for (int i = 0; i < 10; i++) {
-            assertEquals(5_000, MessageJson.parse("t", line).properties().size());
+            assertEquals(5_000, parse(line).properties().size());
         }
     }
 
@@ -181,5 +178,20 @@ class MessageJsonTest {
         ByteBuffer broken = ISO_8859_1.encode("x".repeat(5000) + "\u009b2J\u00e8\u00ae");
         assertNull(BodyText.text(broken));
         assertEquals("x".repeat(5000) + "\\x9b2J\\xe8\\xae", BodyText.readable(broken));
+    }
+
+    @Test
+    void aLineNamesItsQueueOnlyWithANumber() {
+        MessageJson.Line line = MessageJson.parse("t", "{\"ring\":\"r\",\"queue\":3,\"body\":\"x\"}");
+        assertEquals(new MessageJson.Line(Message.of("t", "x"), "r", 3), line);
+        for (String other : List.of("-1", "\"3\"", "[3]", "3.5", "4294967296")) {
+            assertEquals(
+                    new MessageJson.Line(Message.of("t", "x"), "", null),
+                    MessageJson.parse("t", "{\"ring\":{},\"queue\":" + other + ",\"body\":\"x\"}"));
+        }
+    }
+
+    private static Message parse(String line) {
+        return MessageJson.parse("t", line).message();
     }
 }
