@@ -102,6 +102,35 @@ class ApplyIT {
         secrets(second, sample);
         secrets(second.with("RINGMQ_KEY_FILE", dir.resolve("second.key")), sample);
         losses(second, sample);
+        generatedSecrets(second);
+    }
+
+    private void generatedSecrets(CommandShell shell) throws IOException {
+        String line = apply("""
+                topics: {first: , second: }
+                users:
+                  mailer:
+                    secretFile: mailer.yml
+                    rules: [{resource: ["Topic:first", "Topic:second"], allow: Pub}]
+                """);
+        Path secret = dir.resolve("mailer.yml");
+        shell.fails(1, line, "--generate-secrets creates it");
+        shell.fails(3, line + " --generate-secrets --check");
+        assertFalse(Files.exists(secret));
+
+        shell.ok(line + " --generate-secrets");
+
+        assertEquals(MATCHES, shell.ok(line + " --generate-secrets"));
+        CommandShell mailer = shell.with("RINGMQ_CREDENTIALS", secret);
+        mailer.ok("produce first hello");
+        mailer.ok("produce second hello");
+        Files.delete(secret);
+        shell.fails(1, line + " --generate-secrets", "mailer.yml");
+        assertFalse(Files.exists(secret), "the applications of a user keep its secret");
+        shell.fails(
+                1,
+                apply("users: {a: {secretFile: same}, b: {secretFile: same}}") + " --generate-secrets",
+                "give each user its own");
     }
 
     private void errorsChangeNothing(CommandShell shell, String exported) throws IOException {

@@ -1,18 +1,13 @@
 package io.ringmq.cli.admin;
 
 import io.ringmq.cli.session.CliException;
+import io.ringmq.cli.session.GeneratedSecret;
 import io.ringmq.cli.session.Session;
 import io.ringmq.cli.terminal.Streams;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.AccessBodies.UserBody;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,8 +16,6 @@ import picocli.CommandLine.Option;
  * users of the machine can see arguments.
  */
 final class SecretSource {
-    private static final int SECRET_BYTES = 16;
-
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
@@ -50,7 +43,7 @@ final class SecretSource {
             return prompt(session, user);
         }
         if (generate) {
-            create(file, user);
+            new GeneratedSecret(user).write(file, "--generate");
             session.output().note("Wrote the secret to " + file + ".");
         }
         Credentials credentials = Credentials.read(file);
@@ -67,20 +60,5 @@ final class SecretSource {
             throw new CliException("the two secrets differ; nothing was done");
         }
         return secret;
-    }
-
-    private static void create(Path file, String user) throws IOException {
-        byte[] random = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(random);
-        try {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } catch (FileAlreadyExistsException e) {
-            throw new IOException(file + " exists; leave out --generate to use its secret, or name another file", e);
-        } catch (FileSystemException e) {
-            throw new IOException(file + " cannot be created; name a file in a directory that you may write to", e);
-        }
-        // The quotes keep YAML from reading a number.
-        Files.writeString(
-                file, "accessKey: '" + user + "'\nsecretKey: '" + HexFormat.of().formatHex(random) + "'\n");
     }
 }

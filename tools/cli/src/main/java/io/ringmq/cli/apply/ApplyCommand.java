@@ -68,6 +68,11 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--keep-secrets", description = "neither read nor change the secrets of existing users")
     private boolean keepSecrets;
 
+    @Option(
+            names = MissingSecrets.OPTION,
+            description = "create the missing secretFile of each new user, with a random secret")
+    private boolean generateSecrets;
+
     @Option(names = "--skip-users", description = "ignore the users in the files, for a cluster without access control")
     private boolean skipUsers;
 
@@ -91,6 +96,7 @@ public final class ApplyCommand implements Callable<Integer> {
     private RingConnection connection = new RingConnection();
 
     private final Session session;
+    private final MissingSecrets secrets = new MissingSecrets();
 
     public ApplyCommand(Session session) {
         this.session = session;
@@ -119,12 +125,13 @@ public final class ApplyCommand implements Callable<Integer> {
         return connection.run(session, context -> apply(context, () -> plan(context, declared, choices)));
     }
 
-    private static Plan plan(StepContext context, Declarations declared, Plan.Choices choices) {
+    private Plan plan(StepContext context, Declarations declared, Plan.Choices choices) {
         boolean withUsers = declared.scopes().stream().anyMatch(scope -> scope.section() == Section.USERS);
-        return new Plan(
-                declared,
-                RingSnapshot.readAll(context, BrokerTopology.ofRings(context, List.of()), withUsers),
-                choices);
+        List<RingSnapshot> rings = RingSnapshot.readAll(context, BrokerTopology.ofRings(context, List.of()), withUsers);
+        if (generateSecrets) {
+            secrets.plan(declared, rings);
+        }
+        return new Plan(declared, rings, choices);
     }
 
     /** A plan, with the step that precedes it if it changes the queues of ordered topics. */
@@ -178,6 +185,7 @@ public final class ApplyCommand implements Callable<Integer> {
             session.output().note(order.pauseNote());
         }
         confirm(planned.report.risks().toConfirm());
+        secrets.write(session.output());
         if (planned.resize != null) {
             planned.resize.run(wait.toMillis());
             // The requests are built again, from the topics as the step has left them.

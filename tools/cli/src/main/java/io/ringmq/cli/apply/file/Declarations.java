@@ -158,7 +158,8 @@ public final class Declarations {
                     .ifPresent(quota -> add(QuotaDefinition.parse(definition.key(), quota.as("quota")), scope, quota));
             value.get("rules")
                     .ifPresent(rules -> rules.items()
-                            .forEach(rule -> add(RuleDefinition.parse(name, rule.as("rule")), scope, rule)));
+                            .forEach(rule -> RuleDefinition.parse(name, rule.as("rule"))
+                                    .forEach(each -> add(each, scope, rule))));
         }
     }
 

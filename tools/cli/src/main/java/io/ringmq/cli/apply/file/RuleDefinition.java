@@ -47,20 +47,25 @@ public record RuleDefinition(
                         .toList());
     }
 
-    static RuleDefinition parse(String user, YamlValue rule) {
+    /** Returns a rule for each resource of an entry in a file. */
+    static List<RuleDefinition> parse(String user, YamlValue rule) {
         boolean allows = rule.get("allow").isPresent();
         if (allows == rule.get("deny").isPresent()) {
             throw rule.error("a rule has either allow or deny, with its actions");
         }
-        String resource = rule.get("resource")
-                .orElseThrow(() -> rule.error("a rule needs a resource, such as Topic:orders"))
-                .text();
+        List<String> resources = texts(rule, "resource");
+        if (resources.isEmpty()) {
+            throw rule.error("a rule needs a resource, such as Topic:orders");
+        }
         if (rule.get("from").isPresent() && texts(rule, "from").isEmpty()) {
             throw rule.error("'from' is empty; name addresses, or remove it to admit all");
         }
-        EntryBody entry = new EntryBody(
-                resource, texts(rule, allows ? "allow" : "deny"), texts(rule, "from"), allows ? "Allow" : "Deny");
-        return rule.check(() -> of(user, rule.flag("fallback", false) ? FALLBACK : null, entry));
+        List<String> actions = texts(rule, allows ? "allow" : "deny");
+        String type = rule.flag("fallback", false) ? FALLBACK : null;
+        return rule.check(() -> resources.stream()
+                .map(resource -> of(
+                        user, type, new EntryBody(resource, actions, texts(rule, "from"), allows ? "Allow" : "Deny")))
+                .toList());
     }
 
     private static List<String> texts(YamlValue rule, String key) {

@@ -1,13 +1,9 @@
 package io.ringmq.cli.apply.file;
 
 import io.ringmq.cli.session.Environment;
-import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.AccessBodies.UserBody;
 import io.ringmq.remoting.cluster.UserRules;
 import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.settings.TextFile;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +39,7 @@ public record UserDefinition(
         }
         variable.or(() -> file).ifPresent(YamlValue::text);
         Supplier<String> secret = variable.<Supplier<String>>map(value -> () -> fromVariable(value.text(), environment))
-                .or(() -> file.map(value -> () -> fromFile(
+                .or(() -> file.map(value -> new SecretFile(
                         name, environment.directory().resolve(value.file()).resolveSibling(value.text()))))
                 .orElse(null);
         return user.check(() -> {
@@ -65,24 +61,6 @@ public record UserDefinition(
                     + "is not set; set it to the secret, or add --keep-secrets if the user exists");
         }
         return UserRules.password(secret.replaceFirst("\\R\\z", ""), false);
-    }
-
-    /** Reads a credentials file, or a file whose only line is the secret. */
-    private static String fromFile(String user, Path file) {
-        try {
-            List<String> lines = TextFile.readSecret(file, "secret file")
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-            Credentials credentials = lines.size() == 1 ? Credentials.of(user, lines.get(0)) : Credentials.read(file);
-            if (!credentials.accessKey().equals(user)) {
-                throw new IllegalArgumentException(
-                        file + " is the file of user " + credentials.accessKey() + ", not of " + user);
-            }
-            return UserRules.password(credentials.secretKey(), false);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
     }
 
     public UserDefinition withoutSecret() {
