@@ -151,6 +151,18 @@ public final class QueryResults {
      */
     public record Matches(List<Waiting> items, @Nullable Long resumeAt) {}
 
+    /**
+     * A ring's {@link Matches}, with what a tool needs to read on among messages of one due time. Release 0.4.0 sends only those.
+     *
+     * @param counted the number of matches that are not among the items
+     * @param resumePosition the position of the message at which the search stopped
+     */
+    public record WaitingPage(
+            List<Waiting> items,
+            long counted,
+            @Nullable Long resumeAt,
+            @Nullable Long resumePosition) {}
+
     /** A timed message or an open transaction with its content. */
     public record WaitingDetail(Waiting waiting, MessageView message) {}
 

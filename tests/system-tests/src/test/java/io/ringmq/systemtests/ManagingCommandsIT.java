@@ -14,7 +14,9 @@ import io.ringmq.client.producer.Producer;
 import io.ringmq.client.producer.SendReceipt;
 import io.ringmq.cluster.process.Await;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -216,6 +218,64 @@ class ManagingCommandsIT {
 
         ringmq.ok("group delete cmd-resetting -y");
         ringmq.fails(1, "group describe cmd-resetting", "there is no group");
+    }
+
+    @Test
+    void aResetOfAGroupWithoutOffsetsNamesItsNewBacklog() {
+        ringmq.ok("topic create cmd-unread --queues 2");
+        ringmq.ok("group create cmd-unread-group");
+        ringmq.ok("produce cmd-unread a b c");
+
+        String reset = "group reset cmd-unread-group cmd-unread --to first";
+        ringmq.fails(1, reset, "no offset in 2 queues", "a backlog of 3 messages", "--yes");
+        ringmq.ok(reset + " --yes");
+        assertEquals("", ringmq.run(reset + " --dry-run", "").err());
+    }
+
+    @Test
+    void timedMessagesAreListedCountedAndRecalled() {
+        ringmq.ok("topic create cmd-timed cmd-timed-other --queues 2");
+        // More than two pages are due in the same millisecond.
+        Instant due = await.clock().instant().plus(Duration.ofHours(1));
+        List<String> ids = IntStream.range(0, 450)
+                .mapToObj(number -> producer.sendAsync(Message.of("cmd-timed", "x")
+                        .withKeys("k" + number % 150)
+                        .withDeliveryTime(due)))
+                .toList()
+                .stream()
+                .map(sent -> sent.join().messageId())
+                .toList();
+        String early = ringmq.ok("produce cmd-timed x --delay 30m --ids").strip();
+        String level =
+                producer.send(Message.of("cmd-timed", "x").withDelayLevel(18)).messageId();
+        ringmq.ok("produce cmd-timed-other x --delay 30m");
+
+        List<String> listed = ringmq.ok("timed list cmd-timed --json").lines().toList();
+        assertEquals(452, Set.copyOf(listed).size());
+        assertEquals(452, listed.size());
+        assertTrue(listed.getFirst().contains(early) && listed.getLast().contains(level));
+        assertEquals(101, ringmq.ok("timed list cmd-timed").lines().count());
+        assertEquals("452\n", ringmq.ok("timed count cmd-timed"));
+        assertEquals("3\n", ringmq.ok("timed count cmd-timed --key k7"));
+        assertEquals(
+                452,
+                ringmq.json("topic describe cmd-timed").get("timedMessages").asInt());
+
+        String byId = "timed recall cmd-timed --id " + ids.getLast();
+        assertEquals("Recalled 1 timed message of topic cmd-timed.\n", ringmq.ok(byId));
+        ringmq.fails(1, byId, "no timed message with the id");
+        ringmq.fails(1, "timed recall cmd-timed --key k7", "Recall 3 timed messages", "--yes");
+        assertEquals(
+                3,
+                ringmq.json("timed recall cmd-timed --key k7 --yes")
+                        .get("recalled")
+                        .asInt());
+        ringmq.fails(2, "timed recall cmd-timed", "give one of");
+        ringmq.fails(2, "timed recall cmd-timed --key= --yes", "is empty");
+        ringmq.fails(1, "timed count cmd-timed-typo", "there is no topic");
+        ringmq.fails(1, "timed recall cmd-timed --all --yes", "1 message with a delay level");
+        assertEquals("1\n", ringmq.ok("timed count cmd-timed"));
+        assertEquals("1\n", ringmq.ok("timed count cmd-timed-other"));
     }
 
     @Test

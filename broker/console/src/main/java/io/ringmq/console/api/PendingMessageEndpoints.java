@@ -1,9 +1,7 @@
 package io.ringmq.console.api;
 
 import io.ringmq.console.cluster.RequestScopedClient;
-import io.ringmq.remoting.header.SendHeaders.RecallMessageHeader;
 import io.ringmq.remoting.message.RecallHandle;
-import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.server.inspect.Queries.WaitingLocation;
 import io.ringmq.server.inspect.Queries.WaitingSearch;
@@ -11,6 +9,7 @@ import io.ringmq.server.inspect.QueryResults.Matches;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
 import io.ringmq.server.inspect.RecordJson;
+import io.ringmq.server.inspect.TimedMessages;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -77,10 +76,6 @@ record PendingMessageEndpoints(boolean transactions) {
         String ring = params.text("ring");
         RecallHandle handle = new RecallHandle(
                 params.topic("topic"), ring, params.number("dueAt", 0, Long.MAX_VALUE), params.text("id"));
-        return ClusterChange.apply(
-                client,
-                List.of(ring),
-                Command.request(
-                        RequestCode.RECALL_MESSAGE, new RecallMessageHeader(null, handle.topic(), handle.encode())));
+        return ClusterChange.apply(client, List.of(ring), TimedMessages.recallRequest(handle));
     }
 }

@@ -139,7 +139,7 @@ public final class InspectFeature implements Feature {
         table.on(RequestCode.BROWSE_TOPIC, jsonHandler(this::browse));
         table.on(RequestCode.BROWSE_QUEUE, jsonHandler(QueueQuery.class, messages::queue));
         table.on(RequestCode.LOCATE_MESSAGE, jsonHandler(MessageQuery.class, messages::locate));
-        table.on(RequestCode.FIND_WAITING, jsonHandler(WaitingSearch.class, waiting::find));
+        table.on(RequestCode.FIND_WAITING, jsonHandler(this::findWaiting));
         table.on(RequestCode.LOCATE_WAITING, jsonHandler(WaitingLocation.class, waiting::locate));
         table.on(RequestCode.LIST_TIMERS, jsonHandler(WaitingQuery.class, waiting::timedBacklog));
         table.on(RequestCode.LIST_TRANSACTIONS, jsonHandler(WaitingQuery.class, waiting::transactions));
@@ -194,6 +194,15 @@ public final class InspectFeature implements Feature {
                 RecordJson.query(request, ResetQuery.class),
                 fields.optionalInteger("queueId"),
                 fields.optionalNumber("offset"));
+    }
+
+    private QueryResults.WaitingPage findWaiting(Command request) {
+        HeaderReader fields = new HeaderReader(request);
+        Long fromPosition = fields.optionalNumber(Queries.FROM_POSITION);
+        return waiting.find(
+                RecordJson.query(request, WaitingSearch.class),
+                fromPosition == null ? 0 : fromPosition,
+                fields.bool(Queries.ONLY_COUNT, false));
     }
 
     private MessageBatch browse(Command request) {

@@ -22,9 +22,9 @@ import io.ringmq.server.inspect.Queries.WaitingLocation;
 import io.ringmq.server.inspect.Queries.WaitingQuery;
 import io.ringmq.server.inspect.Queries.WaitingSearch;
 import io.ringmq.server.inspect.QueryResults.Backlog;
-import io.ringmq.server.inspect.QueryResults.Matches;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
+import io.ringmq.server.inspect.QueryResults.WaitingPage;
 import io.ringmq.store.queue.QueueEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,6 +57,8 @@ final class PendingMessageBrowser {
 
     private static final int LOG_COST_BYTES = 8 << 10;
 
+    private static final TimerKey START = new TimerKey(0, 0);
+
     private final String ring;
     private final SharedState view;
     private final StoredMessages stored;
@@ -83,7 +85,9 @@ final class PendingMessageBrowser {
         private final BiPredicate<Waiting, WireMessage> filter;
         private long maxBytes = MAX_READ_BYTES;
         private long bytes;
-        private @Nullable Long resumeAt;
+        private boolean onlyCounts;
+        private long counted;
+        private @Nullable TimerKey resumeAt;
 
         PageCollector(int limit, BiPredicate<Waiting, WireMessage> filter) {
             this.limit = limit;
@@ -95,17 +99,26 @@ final class PendingMessageBrowser {
             // A full page resumes at the next matching message, because the caller may not be allowed to see the due
             // times of other messages.
             boolean matches = filter.test(item, message);
-            if (matches && items.size() == limit) {
-                resumeAt = item.dueAt();
+            TimerKey key = new TimerKey(item.dueAt(), item.position());
+            if (matches && !onlyCounts && items.size() == limit) {
+                resumeAt = key;
                 return false;
             }
-            return charge(item.dueAt(), cost) && (!matches || items.add(item));
+            if (!charge(key, cost)) {
+                return false;
+            }
+            if (matches && onlyCounts) {
+                counted++;
+            } else if (matches) {
+                items.add(item);
+            }
+            return true;
         }
 
         /** Charges the cost of reading a message, and returns whether the listing may continue. */
-        boolean charge(long dueMs, long cost) {
+        boolean charge(TimerKey key, long cost) {
             if (bytes >= maxBytes) {
-                resumeAt = dueMs;
+                resumeAt = key;
                 return false;
             }
             bytes += cost;
@@ -146,7 +159,7 @@ final class PendingMessageBrowser {
 
     Backlog timedBacklog(WaitingQuery query) {
         PageCollector page = new PageCollector(query.limit(), (item, message) -> true);
-        visitTimed(0, null, page);
+        visitTimed(START, null, page);
         return new Backlog(page.items, timedCount());
     }
 
@@ -156,18 +169,27 @@ final class PendingMessageBrowser {
         return new Backlog(page.items, transactionCount());
     }
 
-    /** Searches the pending messages. They have no index, so the search is a sequential scan. */
-    Matches find(WaitingSearch query) {
+    /**
+     * Searches the pending messages. They have no index, so the search is a sequential scan.
+     *
+     * @param fromPosition the lowest position among the timed messages that are due at the query's earliest time
+     * @param onlyCounts whether to count the matches instead of listing them
+     */
+    WaitingPage find(WaitingSearch query, long fromPosition, boolean onlyCounts) {
         String topic = RingInventory.existing(view, query.topic()).name();
         PageCollector page = new PageCollector(
                 query.limit(),
                 (item, message) -> belongsTo(topic, item, message) && matches(item, message, query.search()));
+        page.onlyCounts = onlyCounts;
         if (query.transactions()) {
             visitHalfMessages(halfMessages(half -> half.topic().equals(topic) && dueMs(half) >= query.fromMs()), page);
         } else {
-            visitTimed(Math.max(0, query.fromMs()), topic, page);
+            visitTimed(new TimerKey(Math.max(0, query.fromMs()), Math.max(0, fromPosition)), topic, page);
         }
-        return new Matches(page.items, page.resumeAt);
+        TimerKey next = page.resumeAt;
+        return next == null
+                ? new WaitingPage(page.items, page.counted, null, null)
+                : new WaitingPage(page.items, page.counted, next.dueMs(), next.position());
     }
 
     /**
@@ -184,7 +206,7 @@ final class PendingMessageBrowser {
             return false;
         });
         search.maxBytes = maxBytes;
-        visitTimed(0, only, search);
+        visitTimed(START, only, search);
         halfMessages(half -> only == null || half.topic().equals(only))
                 .forEach(half -> counts.merge(half.topic(), 1L, Long::sum));
         return new PendingCount(counts, search.resumeAt == null);
@@ -249,26 +271,25 @@ final class PendingMessageBrowser {
     }
 
     /**
-     * Visits timers and delayed messages, merged by due time. The index of a delay level stores the due time in place
+     * Visits timers and delayed messages, merged by due time and position. The index of a delay level stores the due time in place
      * of the tag hash.
      *
      * @param topic the only topic of interest; null for all topics
      */
-    private void visitTimed(long fromMs, @Nullable String topic, PageCollector page) {
-        Queue<Head> delayed = new PriorityQueue<>(Comparator.comparingLong((Head head) -> dueMs(head.entry()))
-                .thenComparingLong(head -> head.entry().physicalOffset()));
-        levels().forEach(level -> addHead(delayed, level, firstDue(level, fromMs)));
+    private void visitTimed(TimerKey from, @Nullable String topic, PageCollector page) {
+        Queue<Head> delayed = new PriorityQueue<>(Comparator.comparing((Head head) -> key(head.entry())));
+        levels().forEach(level -> addHead(delayed, level, firstDue(level, from)));
         // The placeholders of delayed messages are stored as timers of the schedule topic.
         if (topic == null || timers.mayHave(topic) || timers.mayHave(SystemTopics.SCHEDULE)) {
             timers.visit(
-                    new TimerKey(fromMs, 0),
-                    (key, bytes) -> visitDelayed(delayed, key.dueMs(), page)
+                    from,
+                    (key, bytes) -> visitDelayed(delayed, key, page)
                             && (mayBelongTo(topic, bytes)
                                     ? visitTimer(key, bytes, page)
-                                    : page.charge(key.dueMs(), costOf(bytes))));
+                                    : page.charge(key, costOf(bytes))));
         }
         if (page.resumeAt == null) {
-            visitDelayed(delayed, Long.MAX_VALUE, page);
+            visitDelayed(delayed, new TimerKey(Long.MAX_VALUE, Long.MAX_VALUE), page);
         }
     }
 
@@ -283,22 +304,26 @@ final class PendingMessageBrowser {
     }
 
     /**
-     * Returns the first offset of a delay level that is due at or after a time. A binary search works because all
+     * Returns the first offset of a delay level that is not before a key. A binary search works because all
      * messages of a level have the same delay.
      */
-    private long firstDue(int level, long fromMs) {
+    private long firstDue(int level, TimerKey from) {
         long low = firstWaiting(level);
-        long high = fromMs == 0 ? low : view.maxOffset(SystemTopics.SCHEDULE, level);
+        long high = from.dueMs() == 0 ? low : view.maxOffset(SystemTopics.SCHEDULE, level);
         while (low < high) {
             long probe = (low + high) >>> 1;
             List<QueueEntry> entry = view.read(SystemTopics.SCHEDULE, level, probe, 1);
-            if (entry.isEmpty() || dueMs(entry.get(0)) < fromMs) {
+            if (entry.isEmpty() || key(entry.get(0)).compareTo(from) < 0) {
                 low = probe + 1;
             } else {
                 high = probe;
             }
         }
         return low;
+    }
+
+    private TimerKey key(QueueEntry delayed) {
+        return new TimerKey(dueMs(delayed), delayed.physicalOffset());
     }
 
     /** Returns the due time in wall-clock time, which the keys of timers also use. */
@@ -314,8 +339,8 @@ final class PendingMessageBrowser {
         view.read(SystemTopics.SCHEDULE, level, offset, 1).forEach(entry -> delayed.add(new Head(level, entry)));
     }
 
-    private boolean visitDelayed(Queue<Head> delayed, long untilMs, Visitor visitor) {
-        while (!delayed.isEmpty() && dueMs(delayed.element().entry()) <= untilMs) {
+    private boolean visitDelayed(Queue<Head> delayed, TimerKey until, Visitor visitor) {
+        while (!delayed.isEmpty() && key(delayed.element().entry()).compareTo(until) <= 0) {
             Head head = delayed.remove();
             if (!visitDelayed(head.entry(), visitor)) {
                 return false;

@@ -19,6 +19,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.inspect.BrowseFilter;
 import io.ringmq.server.inspect.ListRow.GroupRow;
 import io.ringmq.server.inspect.ListRow.TopicRow;
+import io.ringmq.server.inspect.Queries;
 import io.ringmq.server.inspect.Queries.BrowseQuery;
 import io.ringmq.server.inspect.Queries.GroupQuery;
 import io.ringmq.server.inspect.Queries.MessageQuery;
@@ -40,12 +41,14 @@ import io.ringmq.server.inspect.QueryResults.QueueSpan;
 import io.ringmq.server.inspect.QueryResults.ScanEnd;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
+import io.ringmq.server.inspect.QueryResults.WaitingPage;
 import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.store.BytesRead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -229,6 +232,36 @@ class InspectFeatureTest {
         ring.timer.advance(30_000);
         assertEquals(3, ring.messages("t").size());
         assertEquals(new Backlog(List.of(), 0), request(RequestCode.LIST_TIMERS, new WaitingQuery(2), Backlog.class));
+    }
+
+    @Test
+    void aSearchContinuesAmongTimersAndDelayLevelsOfOneDueTime() {
+        List<String> ids = List.of("a", "b", "c", "d", "e");
+        for (String id : ids) {
+            String delay = ids.indexOf(id) % 2 == 0 ? "TIMER_DELAY_SEC\00110" : "DELAY\0013";
+            ring.send("t", id, "UNIQ_KEY\1" + id + "\2" + delay + "\2").response(ResponseCode.SUCCESS);
+        }
+        List<Waiting> listed = new ArrayList<>();
+        WaitingPage page = new WaitingPage(List.of(), 0, 0L, 0L);
+        while (page.resumeAt() != null && listed.size() <= ids.size()) {
+            assertEquals(ids.size() - listed.size(), next(page, true).counted());
+            page = next(page, false);
+            listed.addAll(page.items());
+        }
+        assertEquals(ids, listed.stream().map(Waiting::id).toList());
+        assertEquals(1, listed.stream().map(Waiting::dueAt).distinct().count());
+    }
+
+    private WaitingPage next(WaitingPage page, boolean onlyCount) {
+        Map<String, String> fields = new HashMap<>(
+                RecordJson.fields(new WaitingSearch("t", false, "", Objects.requireNonNull(page.resumeAt()), 1)));
+        fields.put(Queries.FROM_POSITION, String.valueOf(page.resumePosition()));
+        fields.put(Queries.ONLY_COUNT, String.valueOf(onlyCount));
+        return RecordJson.decode(
+                ring.handle(Command.request(RequestCode.FIND_WAITING, fields))
+                        .response(ResponseCode.SUCCESS)
+                        .body(),
+                WaitingPage.class);
     }
 
     private Matches find(String topic, String search, long fromMs, int limit) {

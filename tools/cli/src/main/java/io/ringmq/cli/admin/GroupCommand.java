@@ -27,6 +27,7 @@ import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.History;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -263,6 +264,7 @@ public final class GroupCommand {
                     : UNKNOWN_STATE;
             previews.forEach(
                     (name, preview) -> losses(group, state, name, preview).print(session.output()));
+            previews.forEach((name, preview) -> noteNewQueues(admin, name, preview));
             if (dryRun) {
                 previews.forEach((name, preview) -> session.output().print(fields(group, state, name, preview, false)));
                 return;
@@ -277,6 +279,33 @@ public final class GroupCommand {
                 session.output().flush();
             }
         });
+    }
+
+    /** In a queue without an offset the group repeats nothing, but it gets a backlog. */
+    private void noteNewQueues(Admin admin, String topic, Reset preview) {
+        Map<String, Long> starts = new HashMap<>();
+        preview.queues().stream()
+                .filter(move -> move.from() == null)
+                .forEach(move -> starts.put(move.ring() + ":" + move.queue(), move.to()));
+        if (starts.isEmpty()) {
+            return;
+        }
+        String backlog;
+        try {
+            long messages = admin.topics().describe(topic).queues().stream()
+                    .mapToLong(queue -> Math.clamp(
+                            queue.endOffset()
+                                    - starts.getOrDefault(queue.ring() + ":" + queue.queue(), queue.endOffset()),
+                            0,
+                            queue.messages()))
+                    .sum();
+            backlog = "a backlog of " + TerminalText.count(messages, "message");
+        } catch (AdminException e) {
+            backlog = "all messages from the new offsets on";
+        }
+        session.output()
+                .note("The group has no offset in " + TerminalText.count(starts.size(), "queue") + " of topic " + topic
+                        + ". There the reset gives it " + backlog + ".");
     }
 
     /** Returns the topics in which a group has offsets. The reset of a topic takes care of its retries. */

@@ -22,6 +22,7 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.Senders;
+import io.ringmq.server.inspect.TimedMessages;
 import io.ringmq.server.value.ByteSize;
 import java.io.IOException;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -131,10 +133,12 @@ public final class TopicCommand {
                             queue.lastAt()));
             StorageFields storage =
                     new StorageFields(session.output(), admin.topics().storage(name));
+            TimedMessages.Count timed = countTimed(name, scope);
             Fields fields = new Fields()
                     .with("name", name)
                     .with("compacted", admin.topics().isCompacted(name))
                     .with("messages", topic.summary().messages())
+                    .with("timedMessages", timed == null ? null : timed.messages())
                     .with("localBytes", topic.size().localBytes())
                     .with("archivedBytes", topic.size().archivedBytes())
                     .with("inPerSecond", ReportFormat.rate(topic.summary().inPerSecond()))
@@ -149,7 +153,21 @@ public final class TopicCommand {
                             .with("queues", queues));
             session.output().flush();
             storage.noteUnknownRings();
+            if (timed != null && !timed.isComplete()) {
+                session.output().note("More timed messages may wait; 'ringmq timed count " + name + "' counts all.");
+            }
         });
+    }
+
+    /** Counts with one request to each ring. Returns null if the rings do not tell. */
+    private TimedMessages.@Nullable Count countTimed(String topic, RingScope scope) throws IOException {
+        try {
+            return new ClusterOption(scope.cluster(), scope.rings())
+                    .runInHomeRing(session, "topic", rings -> new TimedMessages(rings, topic, "").count(1));
+        } catch (CliException e) {
+            session.output().note("The timed messages were not counted: " + e.getMessage());
+            return null;
+        }
     }
 
     /** Returns a setting of a topic, or "mixed" if its rings differ. */

@@ -8,6 +8,7 @@ import io.ringmq.cli.admin.MessageCommand;
 import io.ringmq.cli.admin.QuotaCommand;
 import io.ringmq.cli.admin.SettingCommand;
 import io.ringmq.cli.admin.TableCommand;
+import io.ringmq.cli.admin.TimedCommand;
 import io.ringmq.cli.admin.TopicCommand;
 import io.ringmq.cli.admin.UserCommand;
 import io.ringmq.cli.apply.ApplyCommand;
@@ -34,6 +35,7 @@ final class CommandRegistry {
             "lite",
             "group",
             "dead-letters",
+            "timed",
             "loss",
             "message",
             "user",
@@ -66,6 +68,7 @@ final class CommandRegistry {
             case "lite" -> new LiteCommand(session);
             case "group" -> new GroupCommand(session);
             case "dead-letters" -> new DeadLettersCommand(session);
+            case "timed" -> new TimedCommand(session);
             case "loss" -> new LossCommand(session);
             case "message" -> new MessageCommand(session);
             case "user" -> new UserCommand(session);
