@@ -311,6 +311,7 @@ public final class MemberChanges {
     /** Repeats a step until it returns true, which means that nothing is left to do. */
     private void repeatUntilDone(String ring, Predicate<RingStatus> step) {
         String waitingFor = "the change did not complete";
+        String reported = "";
         int failures = 0;
         while (true) {
             try {
@@ -323,7 +324,8 @@ public final class MemberChanges {
                     throw e;
                 }
                 waitingFor = String.valueOf(e.getMessage());
-                if (++failures > SILENT_FAILURES) {
+                if (++failures > SILENT_FAILURES && !waitingFor.equals(reported)) {
+                    reported = waitingFor;
                     progress.accept(ring + ": waiting: " + waitingFor);
                 }
             }

@@ -40,6 +40,7 @@ class MemberChangesTest {
                     "c"),
             () -> true,
             lines::add);
+    private int refusals;
 
     /** Responds for a ring that h:1 leads, and in which every change removes h:3. */
     private Command respond(String address, Command request) {
@@ -50,6 +51,9 @@ class MemberChangesTest {
                             .encode());
         }
         if (request.code() == RequestCode.CHANGE_MEMBERS) {
+            if (refusals-- > 0) {
+                return request.reply(ResponseCode.SYSTEM_BUSY, "a change is in progress");
+            }
             voters.remove("h:3");
         }
         String role = address.equals("h:1") ? "leader" : "follower";
@@ -80,6 +84,14 @@ class MemberChangesTest {
         changes.remove("r", "h:3");
         assertEquals(List.of("r: h:3 is removed", "r: h:3 is not a member, so there is nothing to remove"), lines);
         assertTrue(changes.adviceAfterRemoval(List.of(), "h:3").contains("ringmq admin add h:3"));
+    }
+
+    @Test
+    void aLastingRefusalIsReportedOnce() {
+        refusals = 30;
+        changes.remove("r", "h:3");
+        assertEquals(2, lines.size(), lines::toString);
+        assertTrue(lines.getFirst().startsWith("r: waiting: "), lines::toString);
     }
 
     @Test

@@ -85,9 +85,7 @@ final class TlsDetector extends ByteToMessageDecoder {
             if (members.containsAny(names)) {
                 return true;
             }
-            rejectionLog.report(
-                    context.channel(),
-                    "its certificate names " + names + ", and neither members nor the log of a ring has a node there");
+            rejectionLog.reportUnknownPeer(context.channel(), names.toString());
             onUnknownPeer.run();
             return false;
         }

@@ -1,6 +1,7 @@
 package io.ringmq.raft.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RejectionLogTest {
+
+    @Test
+    void aNodeThatWaitsToBeAddedIsReportedOnceAnHour() {
+        AtomicLong clock = new AtomicLong(-1);
+        RejectionLog rejectionLog = new RejectionLog(clock::get);
+        assertTrue(rejectionLog.isDue("a"));
+        clock.addAndGet(TimeUnit.MINUTES.toNanos(59));
+        assertFalse(rejectionLog.isDue("a"));
+        assertTrue(rejectionLog.isDue("b"));
+        clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        assertTrue(rejectionLog.isDue("a"));
+        assertFalse(rejectionLog.isDue("b"));
+    }
 
     @Test
     void tenRejectionsAMinuteAreLoggedAndTheRestCounted() {
