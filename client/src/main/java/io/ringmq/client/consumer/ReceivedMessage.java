@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +134,12 @@ public final class ReceivedMessage {
     /** Returns all properties, including those that the producer and the broker set. Each call parses them again. */
     public Map<String, String> properties() {
         return Collections.unmodifiableMap(MessageProperties.parse(wire.properties()));
+    }
+
+    /** Passes on the {@link #properties} without building a map. A name may occur more than once. */
+    @Internal
+    public void forEachProperty(BiConsumer<String, String> action) {
+        MessageProperties.forEach(wire.properties(), any -> true, action);
     }
 
     /** Returns the bytes of the body plus the characters of the properties, without parsing those. */

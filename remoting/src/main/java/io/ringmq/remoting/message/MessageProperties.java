@@ -2,6 +2,7 @@ package io.ringmq.remoting.message;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +33,21 @@ public final class MessageProperties {
     /** Like {@link #parse(String)}, but returns only the entries whose first character passes a test. */
     public static Map<String, String> parse(String encoded, IntPredicate initial) {
         Map<String, String> properties = new LinkedHashMap<>();
+        forEach(encoded, initial, properties::put);
+        return properties;
+    }
+
+    /** Passes on the entries that {@link #parse(String, IntPredicate)} reads, in order and with repeated names. */
+    public static void forEach(String encoded, IntPredicate initial, BiConsumer<String, String> action) {
         int start = 0;
         while (start < encoded.length()) {
             int end = entryEnd(encoded, start);
             int separator = initial.test(encoded.charAt(start)) ? nameEnd(encoded, start, end) : start;
             if (separator > start && separator < end - 1) {
-                properties.put(encoded.substring(start, separator), encoded.substring(separator + 1, end));
+                action.accept(encoded.substring(start, separator), encoded.substring(separator + 1, end));
             }
             start = end + 1;
         }
-        return properties;
     }
 
     /**

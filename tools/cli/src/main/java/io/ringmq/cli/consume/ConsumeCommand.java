@@ -258,7 +258,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     private Consumer<ReceivedMessage> printer() {
         if (session.output().isJson()) {
             MessageJsonWriter json = new MessageJsonWriter();
-            return message -> session.output().json(json.of(message));
+            return message -> session.output().jsonLine(json.of(message));
         }
         if (format == null) {
             return this::print;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * are committed only for messages that have been written to the output.
  */
 final class ConsumeLoop {
-    private static final int POLL_MESSAGES = 256;
+    private static final int POLL_MESSAGES = 2_048;
 
     /**
      * A short poll timeout. A filter advances positions without returning messages, so the end of the backlog is

@@ -50,19 +50,24 @@ public final class BodyText {
 
     /** Returns whether all bytes are from the space to the tilde. Such a body can be printed without being decoded. */
     public static boolean isPrintableAscii(byte[] body) {
-        int i = 0;
-        for (; i <= body.length - Long.BYTES; i += Long.BYTES) {
-            long word = (long) WORDS.get(body, i);
+        return printableAsciiEnd(body, 0, body.length) == body.length;
+    }
+
+    /** Returns the index of the first byte in a range that is not from the space to the tilde, or the end of the range. */
+    public static int printableAsciiEnd(byte[] bytes, int from, int to) {
+        int i = from;
+        for (; i <= to - Long.BYTES; i += Long.BYTES) {
+            long word = (long) WORDS.get(bytes, i);
             // Tests eight bytes at once: subtracting 0x20 from a byte or adding 1 sets its top bit unless it is in
             // range.
             if ((((word - 0x20 * EACH_BYTE) | (word + EACH_BYTE)) & (EACH_BYTE << 7)) != 0) {
-                return false;
+                break;
             }
         }
-        while (i < body.length && body[i] >= ' ' && body[i] <= '~') {
+        while (i < to && bytes[i] >= ' ' && bytes[i] <= '~') {
             i++;
         }
-        return i == body.length;
+        return i;
     }
 
     /** Returns a body as text, or null if it is not UTF-8. */

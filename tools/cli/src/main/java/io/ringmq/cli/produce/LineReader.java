@@ -1,5 +1,6 @@
 package io.ringmq.cli.produce;
 
+import io.ringmq.cli.format.BodyText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LineReader {
     private static final int BUFFER_BYTES = 64 * 1024;
+
+    /** The longest line that is read without a decoder. */
+    private static final int MAX_PLAIN_BYTES = 1 << 20;
+
     private static final int MAX_BYTES_OF_CHAR = 3;
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
@@ -31,7 +36,7 @@ final class LineReader {
     private final InputStream in;
     private final int maxBytes;
     private final Runnable beforeWaiting;
-    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
+    private final ByteBuffer bytes = ByteBuffer.allocate(MAX_PLAIN_BYTES).flip();
     private final CharBuffer chars = CharBuffer.allocate(BUFFER_BYTES).flip();
     private CharsetDecoder decoder;
     private boolean ended;
@@ -93,7 +98,8 @@ final class LineReader {
         do {
             number += 1 + innerBreaks;
             innerBreaks = 0;
-            line = readLine();
+            line = readPlainLine();
+            line = line == null ? readLine() : line;
             blankLines += line != null && line.isBlank() ? 1 : 0;
         } while (line != null && (line.isBlank() || line.equals(END_OF_FILE_MARK)));
         return line;
@@ -120,6 +126,32 @@ final class LineReader {
             }
         }
         return true;
+    }
+
+    /** Reads a line of printable ASCII that ends with a line feed, which needs no decoder. For any other line it takes nothing, and returns null. */
+    private @Nullable String readPlainLine() throws IOException {
+        if (chars.hasRemaining()
+                || afterCarriageReturn
+                || quotes != null
+                || !decoder.charset().equals(StandardCharsets.UTF_8)) {
+            return null;
+        }
+        int length = 0;
+        while (true) {
+            int start = bytes.position();
+            length = BodyText.printableAsciiEnd(bytes.array(), start + length, bytes.limit()) - start;
+            if (length > maxBytes || length == bytes.capacity() || (length == bytes.remaining() && ended)) {
+                return null;
+            }
+            if (length == bytes.remaining()) {
+                readBytes();
+            } else if (bytes.get(start + length) == '\n') {
+                bytes.position(start + length + 1);
+                return new String(bytes.array(), start, length, StandardCharsets.ISO_8859_1);
+            } else {
+                return null;
+            }
+        }
     }
 
     private @Nullable String readLine() throws IOException {
@@ -242,7 +274,11 @@ final class LineReader {
         if (in.available() == 0) {
             beforeWaiting.run();
         }
-        bytes.compact();
+        if (bytes.position() == 0) {
+            bytes.position(bytes.limit()).limit(bytes.capacity()); // compact() would copy a long line onto itself
+        } else {
+            bytes.compact();
+        }
         int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
         ended = count < 0;
         readBytes += Math.max(0, count);

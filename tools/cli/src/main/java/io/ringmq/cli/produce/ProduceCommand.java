@@ -57,6 +57,11 @@ public final class ProduceCommand implements Callable<Integer> {
     /** The longest JSON line: the largest body, escaped or in Base64, plus its properties. */
     private static final int MAX_JSON_BYTES = 32 << 20;
 
+    /** A queue has one request in flight, which keeps the order, so large messages need larger batches than the SDK's. */
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private static final int BATCH_MESSAGES = 512;
+
     /** The time to wait after Ctrl-C for the messages in flight. */
     private static final long GRACE_MS = 2_000;
 
@@ -285,7 +290,8 @@ public final class ProduceCommand implements Callable<Integer> {
         }
         ProducerBuilder builder = Producer.builder();
         cluster.configure(builder::nameservers, builder::tls, builder::credentials);
-        return new InputProducer(builder.timeout(cluster.timeout()).maxMessageBytes(MAX_BODY_BYTES), isImport());
+        builder.timeout(cluster.timeout()).maxMessageBytes(MAX_BODY_BYTES).batch(BATCH_MESSAGES, BATCH_BYTES);
+        return new InputProducer(builder, isImport());
     }
 
     private void sendAll(InputStream in, Charset charset, SendPipeline pipeline, ReceiptPrinter receipts)

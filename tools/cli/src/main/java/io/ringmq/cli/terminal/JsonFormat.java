@@ -32,9 +32,7 @@ final class JsonFormat {
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value instanceof JsonValue own) {
-            own.writeTo(json);
-        } else if (value == null || value instanceof Number || value instanceof Boolean || value instanceof byte[]) {
+        if (value == null || value instanceof Number || value instanceof Boolean || value instanceof byte[]) {
             json.writeObject(value);
         } else if (value instanceof Optional<?> optional) {
             write(json, optional.orElse(null));

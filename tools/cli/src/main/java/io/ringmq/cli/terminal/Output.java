@@ -27,6 +27,7 @@ public final class Output {
     private final Clock clock;
     private final BooleanSupplier json;
     private final OutputStream out;
+    private final JsonLine jsonLine;
     private final PrintWriter err;
     private final TextFormat text;
 
@@ -48,6 +49,7 @@ public final class Output {
         this.clock = clock;
         this.json = json;
         out = new BufferedOutputStream(streams.out(), BUFFER_BYTES);
+        jsonLine = new JsonLine(out);
         err = new PrintWriter(new OutputStreamWriter(streams.err(), StandardCharsets.UTF_8));
         text = new TextFormat(clock.getZone());
     }
@@ -140,11 +142,19 @@ public final class Output {
         });
     }
 
-    /** Prints a {@link JsonValue}, or any value that {@link Fields} can hold, as one line of JSON to standard output. */
+    /** Prints any value that {@link Fields} can hold as one line of JSON to standard output. */
     public void json(@Nullable Object value) {
         write(() -> {
             JsonFormat.write(out, value);
             out.write('\n');
+        });
+    }
+
+    /** Prints a line of JSON that the caller writes piece by piece. */
+    public void jsonLine(JsonLine.Content content) {
+        write(() -> {
+            content.writeTo(jsonLine);
+            jsonLine.end();
         });
     }
 

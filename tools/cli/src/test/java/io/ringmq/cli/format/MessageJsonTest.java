@@ -120,7 +120,7 @@ class MessageJsonTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Output output = new Output(
                 new Streams(InputStream.nullInputStream(), out, out, Set.of()), Clock.systemUTC(), () -> true);
-        output.json(new MessageJsonWriter().of(ReceivedMessage.of(new MessageQueue("t", "ring-0", 0), stored)));
+        output.jsonLine(new MessageJsonWriter().of(ReceivedMessage.of(new MessageQueue("t", "ring-0", 0), stored)));
         output.flush();
         return out.toString(UTF_8);
     }

@@ -118,6 +118,21 @@ class LineReaderTest {
         assertEquals(List.of(line, record, "b"), Arrays.asList(lines.next(), lines.next(), lines.next()));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, 70_000, (1 << 20) - 1, 1 << 20, 3 << 20})
+    void asciiLinesOfAnyLengthMayPrecedeOthers(int length) throws IOException {
+        String line = "\"a\\~ ".repeat(length / 5 + 1).substring(0, length) + "x";
+        byte[] text = ("a\n\n" + line + "\n \n" + line + "\n" + line + "é\r\nb\nc").getBytes(UTF_8);
+        for (InputStream in : List.of(trickling(text), new ByteArrayInputStream(text))) {
+            LineReader lines = new LineReader(in, UTF_8, 4 << 20, () -> {});
+            for (String expected : Arrays.asList("a", line, line, line + "é", "b", "c", null)) {
+                assertEquals(expected, lines.next());
+            }
+            assertEquals(2, lines.blankLines());
+            assertEquals(text.length, lines.bytesRead());
+        }
+    }
+
     @Test
     void aLineIsReturnedWithoutWaitingForTheNext() throws IOException {
         List<String> waits = new ArrayList<>();
