@@ -57,6 +57,18 @@ final class PullChecks {
         return profile == null || profile.isBroadcasting() ? client : pull.group();
     }
 
+    /** Refuses a pull whose group or topic has been switched off while it waited. */
+    void requireStillAllowed(PullRequest pull) {
+        GroupConfig group = catalog.group(pull.group());
+        if (group != null && !group.consumeEnabled()) {
+            requireGroup(pull.group());
+        }
+        TopicConfig topic = catalog.topic(pull.topic());
+        if (topic != null && !topic.readable()) {
+            requireTopic(pull);
+        }
+    }
+
     private GroupConfig requireGroup(String name) {
         GroupConfig group = topics.group(name);
         if (group == null) {

@@ -401,7 +401,10 @@ final class PullOperation implements Operation<PullRequest, PullResult> {
 
         @Override
         public void retry() {
-            runGuarded(this::attempt);
+            runGuarded(() -> {
+                checks.requireStillAllowed(request);
+                attempt();
+            });
         }
 
         /** Responds with AGAIN, because the queue has not ended. After BUSY, a client backs off for a few seconds. */

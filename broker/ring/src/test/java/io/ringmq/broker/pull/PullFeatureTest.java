@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.topic.AutoCreation;
 import io.ringmq.broker.twin.Reply;
+import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
+import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageResponseHeader;
 import io.ringmq.remoting.message.WireMessage;
@@ -202,5 +204,17 @@ class PullFeatureTest {
 
     private static void assertNext(long expected, Command response) {
         assertEquals(expected, PullMessageResponseHeader.parse(response).nextBeginOffset());
+    }
+
+    @Test
+    void aWaitingPullGetsNothingOnceItsGroupIsSwitchedOff() {
+        PullMessageHeader pull = TestRing.waitingPull("t", 0, "*", 15_000);
+        Reply reply = ring.pull(pull);
+        ring.handle(GroupRules.change(
+                        SubscriptionGroupBody.defaults(pull.consumerGroup()),
+                        new GroupRules.Change(false, null, null, null, null, null)))
+                .response(ResponseCode.SUCCESS);
+        ring.send("t", "a", "");
+        reply.response(ResponseCode.NO_PERMISSION);
     }
 }
