@@ -27,7 +27,7 @@ public final class Queries {
 
     /**
      * An additional header field for a {@link BrowseQuery} that reads dead letters from the oldest. It excludes handled
-     * dead letters.
+     * dead letters. In a request that resends or dismisses one, it makes the ring refuse a handled one.
      */
     public static final String ONLY_OPEN = "onlyOpen";
 

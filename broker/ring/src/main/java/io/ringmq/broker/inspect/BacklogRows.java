@@ -16,6 +16,7 @@ import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 
@@ -157,8 +158,10 @@ record BacklogRows(
         return sum(topic, queueId -> view.maxOffset(topic, queueId));
     }
 
+    /** A deletion or purge also drops the messages in the queues that the topic has given up. */
     private long sum(String topic, IntToLongFunction ofQueue) {
-        int queues = queues(topic);
+        boolean dropsAll = query.keptQueues() == 0 || Objects.equals(query.keptBytes(), 0L);
+        int queues = query.topic() != null && dropsAll ? Integer.MAX_VALUE : queues(topic);
         return Arrays.stream(view.usedQueues(topic))
                 .filter(queueId -> queueId < queues)
                 .mapToLong(ofQueue)

@@ -252,7 +252,7 @@ public final class InspectFeature implements Feature {
                 census.topics(false, visibility).count(),
                 groups.size(),
                 (long) sum(groups.stream(), Sort.LAG),
-                (long) sum(groups.stream(), Sort.DEAD_LETTERS),
+                (long) sum(census.groupsAndDeadLetters(visibility), Sort.DEAD_LETTERS),
                 timers,
                 transactions);
     }

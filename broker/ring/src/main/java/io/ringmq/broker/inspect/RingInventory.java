@@ -88,10 +88,10 @@ final class RingInventory {
     private final Supplier<Survey> survey;
     private final RingRuntime runtime;
     private final Set<String> systemTopics;
-    private Snapshot last = new Snapshot(List.of(), List.of(), Long.MIN_VALUE);
+    private Snapshot last = new Snapshot(List.of(), List.of(), List.of(), Long.MIN_VALUE);
 
-    /** The rows of all topics and of all non-system groups. */
-    record Snapshot(List<TopicRow> topics, List<GroupRow> groups, long staleAtMs) {}
+    /** The rows of all topics, of all non-system groups, and of the deleted groups that have open dead letters. */
+    record Snapshot(List<TopicRow> topics, List<GroupRow> groups, List<GroupRow> deleted, long staleAtMs) {}
 
     RingInventory(
             RingIdentity identity,
@@ -145,7 +145,11 @@ final class RingInventory {
                 .map(topic -> row(topic, lagByTopic.getOrDefault(topic.name(), noGroups), held))
                 .toList();
         long nowMs = runtime.uptimeMs().getAsLong();
-        last = new Snapshot(topics, groups, nowMs + Math.min(MAX_REUSE_MS, REUSE_FACTOR * (nowMs - startMs)));
+        last = new Snapshot(
+                topics,
+                groups,
+                deletedGroups(topics, groups),
+                nowMs + Math.min(MAX_REUSE_MS, REUSE_FACTOR * (nowMs - startMs)));
         return last;
     }
 
@@ -226,6 +230,25 @@ final class RingInventory {
         return snapshot().groups().stream().filter(row -> visibility.group(row.name()));
     }
 
+    /** Returns the rows of {@link #groups(Visibility)}, and those of deleted groups that have left open dead letters. */
+    Stream<GroupRow> groupsAndDeadLetters(Visibility visibility) {
+        Snapshot current = snapshot();
+        return Stream.concat(current.groups().stream(), current.deleted().stream())
+                .filter(row -> visibility.group(row.name()));
+    }
+
+    private List<GroupRow> deletedGroups(List<TopicRow> topics, List<GroupRow> groups) {
+        Set<String> existing = groups.stream().map(GroupRow::name).collect(Collectors.toSet());
+        return topics.stream()
+                .map(TopicRow::name)
+                .filter(TopicNames::isDeadLetter)
+                .map(topic -> topic.substring(TopicNames.DLQ_PREFIX.length()))
+                .filter(group -> isUserGroup(group) && !existing.contains(group))
+                .map(group -> row(group, Map.of(), null))
+                .filter(row -> row.sortValue(Sort.DEAD_LETTERS) > 0)
+                .toList();
+    }
+
     /**
      * Lists groups.
      *
@@ -234,7 +257,7 @@ final class RingInventory {
     Listing<GroupRow> groups(ListQuery query, Set<String> names, Visibility visibility) {
         BacklogCalculator backlogs = backlogs();
         Stream<GroupRow> rows = query.consuming().isEmpty()
-                ? groups(visibility)
+                ? (query.deadLetters() ? groupsAndDeadLetters(visibility) : groups(visibility))
                 : groupsOf(query.consuming())
                         .filter(visibility::group)
                         .map(group -> row(group, query.consuming(), null, backlogs));
@@ -322,7 +345,6 @@ final class RingInventory {
 
     private long messages(TopicConfig topic, MessageCounts held) {
         return Arrays.stream(view.usedQueues(topic.name()))
-                .filter(queue -> queue < topic.queues())
                 .mapToLong(queue -> held.held(topic.name(), queue))
                 .sum();
     }

@@ -73,12 +73,62 @@ final class DeadLetterAdmin {
     void dismiss(Call call, String group, long position, Outcome<Done> outcome) {
         mark(call, readDeadLetter(group, position), List.of(), outcome.from(marked -> {
             if (!marked) {
-                throw new RefusedException(
-                        Reason.ILLEGAL_STATE,
-                        "the ring has no capacity to mark this dead letter; resend or dismiss the oldest first, or delete groups that are not used");
+                throw noCapacity();
             }
             return Done.DONE;
         }));
+    }
+
+    /**
+     * Resends or dismisses one message, unless it has been handled. Of concurrent requests only one succeeds, because the mark
+     * guards the copy. The result is whether the message is marked.
+     */
+    void handleIfOpen(Call call, String group, long position, boolean resend, Outcome<Boolean> outcome) {
+        if (resend) {
+            proposals.requireDiskSpace();
+        }
+        WireMessage message = readDeadLetter(group, position);
+        markIfOpen(call, message, resend ? copies(call, group, List.of(message)) : List.of(), outcome);
+    }
+
+    /** @param copies the result of {@link #copies} for the message, or empty to dismiss it */
+    private void markIfOpen(Call call, WireMessage message, List<ProposedRecord> copies, Outcome<Boolean> outcome) {
+        DeadLetterMarks before = new DeadLetterMarks(view, message.topic(), message.queueId());
+        OffsetCondition floor = before.raisingFloor(before.nextOpen(0), 1);
+        List<OffsetCondition> conditions = markConditions(call, message);
+        if (conditions == null) {
+            if (copies.isEmpty()) {
+                throw noCapacity();
+            }
+            mark(call, message, copies, outcome);
+            return;
+        }
+        if (conditions.isEmpty()) {
+            throw new RefusedException(Reason.ILLEGAL_STATE, "this dead letter has been resent or dismissed already");
+        }
+        int guarded = Math.min(1, copies.size());
+        List<ProposedRecord> proposed = new ArrayList<>(copies.subList(0, copies.size() - guarded));
+        if (!conditions.getLast().group().equals(floor.group())) {
+            // A bulk resend passes the message by raising the floor, and leaves its slot as it is.
+            proposed.add(withCost(call, floor));
+        }
+        proposed.add(withCost(call, conditions.getLast().guarding(guarded)));
+        int guard = proposed.size() - 1;
+        proposed.addAll(copies.subList(copies.size() - guarded, copies.size()));
+        proposals.propose(call, proposed, outcome.after(results -> {
+            requireStored(results);
+            if (results.get(guard) instanceof ApplyResult.Skipped) {
+                markIfOpen(call, message, copies, outcome);
+            } else {
+                outcome.done(true);
+            }
+        }));
+    }
+
+    private static RefusedException noCapacity() {
+        return new RefusedException(
+                Reason.ILLEGAL_STATE,
+                "the ring has no capacity to mark this dead letter; resend or dismiss the oldest first, or delete groups that are not used");
     }
 
     private WireMessage readDeadLetter(String group, long position) {

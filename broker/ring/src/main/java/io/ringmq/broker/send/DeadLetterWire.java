@@ -1,5 +1,6 @@
 package io.ringmq.broker.send;
 
+import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.RemotingCall;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.RingView;
@@ -13,6 +14,7 @@ import io.ringmq.remoting.header.DeadLetterHeaders.ResendResponseHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.remoting.transport.Responder;
+import io.ringmq.server.inspect.Queries;
 import java.util.List;
 
 /** Adapts {@link DeadLetterAdmin} to remoting. */
@@ -21,23 +23,37 @@ record DeadLetterWire(DeadLetterAdmin operations, RingView view) {
     void resend(Command request, Responder responder) {
         RemotingCall call = new RemotingCall(request, responder);
         DeadLetterHeader header = DeadLetterHeader.parse(request);
-        operations.resend(
-                call,
-                header.consumerGroup(),
-                header.position(),
-                call.responding(marked ->
-                        request.reply(ResponseCode.SUCCESS, null).withHeader(new ResendResponseHeader(!marked))));
+        Outcome<Boolean> outcome = call.responding(
+                marked -> request.reply(ResponseCode.SUCCESS, null).withHeader(new ResendResponseHeader(!marked)));
+        if (isConditional(request)) {
+            operations.handleIfOpen(call, header.consumerGroup(), header.position(), true, outcome);
+        } else {
+            operations.resend(call, header.consumerGroup(), header.position(), outcome);
+        }
+    }
+
+    private static boolean isConditional(Command request) {
+        return Boolean.parseBoolean(request.fields().get(Queries.ONLY_OPEN));
     }
 
     /** Handles DISMISS_DEAD_LETTER (9156). */
     void dismiss(Command request, Responder responder) {
         RemotingCall call = new RemotingCall(request, responder);
         DeadLetterHeader header = DeadLetterHeader.parse(request);
-        operations.dismiss(
-                call,
-                header.consumerGroup(),
-                header.position(),
-                call.responding(done -> request.reply(ResponseCode.SUCCESS, null)));
+        if (isConditional(request)) {
+            operations.handleIfOpen(
+                    call,
+                    header.consumerGroup(),
+                    header.position(),
+                    false,
+                    call.responding(marked -> request.reply(ResponseCode.SUCCESS, null)));
+        } else {
+            operations.dismiss(
+                    call,
+                    header.consumerGroup(),
+                    header.position(),
+                    call.responding(done -> request.reply(ResponseCode.SUCCESS, null)));
+        }
     }
 
     /** Handles HANDLE_DEAD_LETTERS (9157). The remark is written to the audit log. */

@@ -20,4 +20,9 @@ public record OffsetCondition(
                     + expectedOffset + " to " + nextOffset + " for " + guardedRecords + " records");
         }
     }
+
+    /** Returns this condition with another number of guarded records. */
+    public OffsetCondition guarding(int records) {
+        return new OffsetCondition(group, topic, queueId, expectedOffset, nextOffset, records);
+    }
 }

@@ -218,4 +218,16 @@ class BacklogListTest {
             expire();
         }
     }
+
+    @Test
+    void aDeletionOrPurgeCountsTheQueuesThatATopicHasGivenUp() {
+        group.commit("t", 0, 3);
+        ring.createTopic("t", 2);
+        ring.handle(Command.request(RequestCode.SEND_MESSAGE_V2, TestRing.sendHeader("t", 1, ""))
+                        .withBody(new byte[1]))
+                .response(ResponseCode.SUCCESS);
+        ring.createTopic("t", 1);
+        assertBacklogs(BacklogRules.ofTopic("t"), "t cg stopped 1");
+        assertBacklogs(BacklogRules.ofPurge("t"), "t cg stopped 1");
+    }
 }

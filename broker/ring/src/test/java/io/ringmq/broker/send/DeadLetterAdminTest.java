@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.DeadLetterMarks;
 import io.ringmq.broker.state.OffsetCondition;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -236,5 +238,56 @@ class DeadLetterAdminTest {
                 .response(ResponseCode.NO_PERMISSION);
         one(RequestCode.RESEND_DEAD_LETTER, 0, ResponseCode.NO_PERMISSION);
         assertEquals(2, state().open());
+    }
+
+    private Command ifOpen(int code, long offset) {
+        long position = ring.view().read(DEAD, 0, offset, 1).get(0).physicalOffset();
+        return Command.request(code, new DeadLetterHeader("g", position)).withField(Queries.ONLY_OPEN, "true");
+    }
+
+    @Test
+    void aConditionalRequestRefusesAHandledMessage() {
+        storeDeadLetters(3, 0);
+        ring.handle(ifOpen(RequestCode.DISMISS_DEAD_LETTER, 2)).response(ResponseCode.SUCCESS);
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 0)).response(ResponseCode.SUCCESS);
+        for (int code : List.of(RequestCode.RESEND_DEAD_LETTER, RequestCode.DISMISS_DEAD_LETTER)) {
+            ring.handle(ifOpen(code, 0)).response(ResponseCode.ILLEGAL_OPERATION);
+            ring.handle(ifOpen(code, 2)).response(ResponseCode.ILLEGAL_OPERATION);
+        }
+        assertEquals(List.of(0L), resent());
+        assertEquals(1, state().open());
+    }
+
+    @Test
+    void aConditionalResendThatIsOvertakenSendsNoSecondCopy() {
+        storeDeadLetters(6, 0);
+        markBeforeNextProposal(
+                marks -> Objects.requireNonNull(marks.markConditions(4)).getLast());
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 4)).response(ResponseCode.ILLEGAL_OPERATION);
+        markBeforeNextProposal(marks -> marks.raisingFloor(2, 0));
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 1)).response(ResponseCode.ILLEGAL_OPERATION);
+        markBeforeNextProposal(
+                marks -> Objects.requireNonNull(marks.markConditions(5)).getLast());
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 3)).response(ResponseCode.SUCCESS);
+        assertEquals(List.of(3L), resent());
+        assertEquals(1, state().open());
+    }
+
+    private void markBeforeNextProposal(Function<DeadLetterMarks, OffsetCondition> mark) {
+        OffsetCondition condition = mark.apply(new DeadLetterMarks(ring.view(), DEAD, 0));
+        ring.beforeNextProposal(() -> ring.propose(Records.condition(condition)));
+    }
+
+    @Test
+    void theDeadLettersOfADeletedGroupStayListed() {
+        storeDeadLetters(2, 0);
+        for (boolean deadLetters : List.of(true, false)) {
+            Command request = RecordJson.request(
+                    RequestCode.LIST_GROUPS,
+                    new Queries.ListQuery("", false, "", deadLetters, Queries.Sort.NAME, false, 10, false));
+            JsonNode listing = RecordJson.decode(
+                    ring.handle(request).response(ResponseCode.SUCCESS).body(), JsonNode.class);
+            assertEquals(deadLetters ? List.of("2") : List.of(), listing.findValuesAsText("deadLetters"));
+        }
     }
 }
