@@ -30,7 +30,10 @@ public final class Limits {
         }
         long limit;
         try {
-            limit = ofBytes ? Rates.bytesPerSecond(typed) : Rates.messagesPerSecond(typed);
+            // As a rate, 10Mb may mean bits just as 10Mb/s does.
+            limit = ofBytes
+                    ? Rates.bytesPerSecond(typed.replaceFirst("([KMGT]i?b)\\s*$", "$1/s"))
+                    : Rates.messagesPerSecond(typed);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + "; 'unlimited' lifts the limit", e);
         }

@@ -163,7 +163,6 @@ class ValuesTest {
             10 MB/s | 10485760
             10mb/s  | 10485760
             10MBps  | 10485760
-            10Mb    | 10485760
             """)
     void parsesByteQuotas(String typed, long meant) {
         assertEquals(meant, Limits.quota(typed, true));
@@ -173,6 +172,7 @@ class ValuesTest {
     @CsvSource(delimiter = '|', textBlock = """
             10 Mbps   | bits
             10 Mb/s   | bits
+            10Mb      | bits
             10 mbit/s | bits
             """)
     void refusesUnclearByteQuotas(String typed, String reason) {

@@ -34,6 +34,7 @@ public record EffectiveSetting(
             "externalPortOffset",
             "embeddedNamesrvPort",
             "httpPort",
+            "grpcPort",
             "healthPort",
             "adminKeyFile",
             "tlsCertificate",
