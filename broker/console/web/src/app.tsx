@@ -23,15 +23,24 @@ import {
   Users,
 } from "lucide-preact";
 import type { ComponentChildren as Children, ComponentType } from "preact";
-import { useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { SESSION_ENDED, send } from "./api/client";
-import { EVERY_MS, PausedContext, SessionContext, useAction, useApi, useSession } from "./api/hooks";
-import type { Session } from "./api/types";
+import {
+  EVERY_MS,
+  ONCE,
+  PausedContext,
+  RoutesContext,
+  SessionContext,
+  useAction,
+  useApi,
+  useSession,
+} from "./api/hooks";
+import type { Offers, Session } from "./api/types";
 import { DialogProvider } from "./components/dialog";
 import { useLateFailures } from "./components/late-failures";
 import { Badge, Heading, Loaded, Notice, Problem } from "./components/layout";
 import { type Phrase, t } from "./i18n/text";
-import { DeadLettersOfGroup, DeadLettersPage } from "./pages/dead-letters";
+import { DeadLettersOfGroup, DeadLettersPage, deadLetterGroup } from "./pages/dead-letters";
 import { DoctorPage } from "./pages/doctor";
 import { GroupPage, GroupsPage } from "./pages/groups";
 import { Brand, Login } from "./pages/login";
@@ -45,6 +54,7 @@ import { TablePage, TablesPage } from "./pages/tables";
 import { TopicPage, TopicsPage } from "./pages/topics";
 import { UsersPage } from "./pages/users";
 import { TimerPage, TimersPage, TransactionPage, TransactionsPage } from "./pages/waiting";
+import { usePlace } from "./place";
 import { usePreferences } from "./preferences";
 import { href, pageId, useRoute } from "./route";
 
@@ -55,18 +65,29 @@ interface Section {
   Icon: LucideIcon;
   Index: ComponentType<{ name?: undefined }>;
   Details?: ComponentType<{ name: string }>;
+  /** What the name of a details page stands for, if rights depend on it. */
+  subject?: "topic" | "group";
+  /** The route without which the section has nothing to show. */
+  needs?: string;
 }
 
 const SECTIONS: Section[] = [
   { path: "", title: "Overview", Icon: Gauge, Index: OverviewPage },
-  { path: "rings", title: "Rings", Icon: Orbit, Index: RingsPage, Details: RingsPage },
-  { path: "doctor", title: "Doctor", Icon: Stethoscope, Index: DoctorPage },
-  { path: "topics", title: "Topics", Icon: Layers, Index: TopicsPage, Details: TopicPage },
-  { path: "tables", title: "Tables", Icon: Table2, Index: TablesPage, Details: TablePage },
-  { path: "groups", title: "Groups", Icon: Users, Index: GroupsPage, Details: GroupPage },
-  { path: "messages", title: "Messages", Icon: Mail, Index: MessagesPage, Details: MessagePage },
-  { path: "dead-letters", title: "Dead letters", Icon: MailX, Index: DeadLettersPage, Details: DeadLettersOfGroup },
-  { path: "timers", title: "Timed messages", Icon: Timer, Index: TimersPage, Details: TimerPage },
+  { path: "rings", title: "Rings", Icon: Orbit, Index: RingsPage, Details: RingsPage, needs: "GET rings" },
+  { path: "doctor", title: "Doctor", Icon: Stethoscope, Index: DoctorPage, needs: "GET doctor" },
+  { path: "topics", title: "Topics", Icon: Layers, Index: TopicsPage, Details: TopicPage, subject: "topic" },
+  { path: "tables", title: "Tables", Icon: Table2, Index: TablesPage, Details: TablePage, subject: "topic" },
+  { path: "groups", title: "Groups", Icon: Users, Index: GroupsPage, Details: GroupPage, subject: "group" },
+  { path: "messages", title: "Messages", Icon: Mail, Index: MessagesPage, Details: MessagePage, subject: "topic" },
+  {
+    path: "dead-letters",
+    title: "Dead letters",
+    Icon: MailX,
+    Index: DeadLettersPage,
+    Details: DeadLettersOfGroup,
+    subject: "group",
+  },
+  { path: "timers", title: "Timed messages", Icon: Timer, Index: TimersPage, Details: TimerPage, subject: "topic" },
   {
     path: "transactions",
     title: "Open transactions",
@@ -74,36 +95,52 @@ const SECTIONS: Section[] = [
     Index: TransactionsPage,
     Details: TransactionPage,
   },
-  { path: "users", title: "Users", Icon: KeyRound, Index: UsersPage, Details: UsersPage },
-  { path: "quotas", title: "Quotas", Icon: Funnel, Index: QuotasPage },
-  { path: "settings", title: "Settings", Icon: SlidersHorizontal, Index: SettingsPage },
+  { path: "users", title: "Users", Icon: KeyRound, Index: UsersPage, Details: UsersPage, needs: "GET users" },
+  { path: "quotas", title: "Quotas", Icon: Funnel, Index: QuotasPage, needs: "GET quotas" },
+  { path: "settings", title: "Settings", Icon: SlidersHorizontal, Index: SettingsPage, needs: "GET settings" },
 ];
 
 export function App() {
   const preferences = usePreferences();
   const [session, setSession] = useState<Session | null>(null);
   const [loggingIn, setLoggingIn] = useState(false);
+  const [ended, setEnded] = useState(false);
   const failures = useLateFailures(session);
+  const loggedIn = session?.loggedIn ?? false;
+  /** Takes a session that has changed without the user's doing. */
+  const follow = useCallback(
+    (next: Session | null) => {
+      if (loggedIn !== Boolean(next?.loggedIn)) setEnded(loggedIn);
+      setSession(next);
+    },
+    [loggedIn],
+  );
   useLayoutEffect(() => {
-    const forget = () => setSession(null);
+    const forget = () => follow(null);
     addEventListener(SESSION_ENDED, forget);
     return () => removeEventListener(SESSION_ENDED, forget);
-  }, []);
+  }, [follow]);
   function begin(next: Session) {
     setSession(next);
     setLoggingIn(false);
+    setEnded(false);
   }
+  const notice = ended && !loggedIn && (
+    <Notice tone="warn" role="status">
+      {t("Your session has ended. Log in again.")}
+    </Notice>
+  );
   const tools = <PreferenceButtons {...preferences} />;
   if (!session) return <Connecting onSession={setSession} />;
   if (loggingIn || !session.mayRead)
     return (
-      <Login session={session} onSession={begin}>
+      <Login session={session} notice={notice} onSession={begin}>
         {tools}
       </Login>
     );
   return (
     <SessionContext.Provider value={session}>
-      <Shell notices={failures}>
+      <Shell key={`${loggedIn} ${session.user}`} notices={[notice, failures]} onSession={follow}>
         {tools}
         <SessionButton onLogIn={() => setLoggingIn(true)} onSession={begin} />
       </Shell>
@@ -154,10 +191,23 @@ function SessionButton({ onLogIn, onSession }: { onLogIn: () => void; onSession:
   );
 }
 
-function Shell({ notices, children }: { notices: Children; children: Children }) {
+/** Asks the node, again and again, who the user is and what that user may do with the subject of the page. */
+function useOffers(section: Section | undefined, name: string | undefined, paused: boolean) {
+  const subject = section?.subject && { [section.subject]: name, ...deadLetterGroup(name) };
+  return useApi<Offers>("session/routes", subject ?? {}, paused ? ONCE : EVERY_MS.lists);
+}
+
+interface ShellProps {
+  notices: Children;
+  onSession: (session: Session) => void;
+  children: Children;
+}
+
+function Shell({ notices, onSession, children }: ShellProps) {
   const route = useRoute();
   const { path } = route;
-  const { cluster, node, user, proxyUser, mayChange, mayOperate } = useSession();
+  const session = useSession();
+  const { cluster, node, user, proxyUser, mayChange, mayOperate } = session;
   const [paused, setPaused] = useState(false);
   const [menuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
@@ -169,9 +219,16 @@ function Shell({ notices, children }: { notices: Children; children: Children })
     shown.current = page;
     setMenuOpen(false);
     main.current?.focus({ preventScroll: true });
-    scrollTo(0, 0);
   }, [page]);
+  usePlace(location.hash);
   const section = SECTIONS.find((each) => each.path === (path[0] ?? ""));
+  const offers = useOffers(section, path[1], paused);
+  const { session: latest = session, routes = [] } = offers.response?.data ?? {};
+  useLayoutEffect(() => {
+    if (JSON.stringify(latest) !== JSON.stringify(session)) onSession(latest);
+  }, [latest, session, onSession]);
+  // While the node cannot tell, the pages say what is wrong.
+  const listed = SECTIONS.filter(({ needs }) => !needs || routes.includes(needs) || (!offers.response && offers.error));
   return (
     <div class="shell">
       <header>
@@ -184,8 +241,8 @@ function Shell({ notices, children }: { notices: Children; children: Children })
             <Menu />
             {t("Menu")}
           </button>
-          <nav aria-label={t("Pages")}>
-            {SECTIONS.map((each) => (
+          <nav aria-label={t("Pages")} aria-busy={offers.loading}>
+            {listed.map((each) => (
               <a key={each.path} href={href([each.path])} aria-current={each === section ? "page" : undefined}>
                 <each.Icon />
                 {t(each.title)}
@@ -217,7 +274,9 @@ function Shell({ notices, children }: { notices: Children; children: Children })
           </Notice>
         )}
         <PausedContext.Provider value={paused}>
-          <Content key={page} section={section} path={path} />
+          <RoutesContext.Provider value={offers.loading ? [] : routes}>
+            <Content key={page} section={section} path={path} />
+          </RoutesContext.Provider>
         </PausedContext.Provider>
       </main>
     </div>

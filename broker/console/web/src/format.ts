@@ -102,3 +102,21 @@ export function indentJson(text: string): string | null {
     return token === ":" ? ": " : token.trim();
   });
 }
+
+/** Returns a size in the largest unit that keeps it exact, as the server reads it. */
+export function exactBytes(size: number): string {
+  const power = [3, 2, 1].find((each) => size > 0 && size % 1024 ** each === 0) ?? 0;
+  return `${size / 1024 ** power}${["", "KiB", "MiB", "GiB"][power]}`;
+}
+
+/** The server writes the longest retention as a number of days. */
+export const period = <T extends string | null | undefined>(text: T) => (text === "36500d" ? "forever" : text);
+
+/** Quotes a text whose white space or control characters could not be seen otherwise. */
+export const visible = (text: string) =>
+  /^$|^[\s"]|\s$|\s\s|[^\S ]|[\p{Cc}\p{Cf}]/u.test(text)
+    ? JSON.stringify(text).replace(/[^\S ]|[\p{Cc}\p{Cf}]/gu, (hidden) => `\\u{${hidden.codePointAt(0)?.toString(16)}}`)
+    : text;
+
+/** The time zone in which the pages show and read times, such as `Asia/Shanghai`. */
+export const timeZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;

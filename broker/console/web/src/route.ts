@@ -56,6 +56,15 @@ export function changeQuery(changes: Query) {
   location.replace(href(path, { ...query, ...changes }));
 }
 
+/** The parameters that name a page of a list whose cursor is opaque, and the pages before it. */
+const CURSORS = { after: null, before: null };
+
+/** Changes what a list shows, and returns to its first page. */
+export const changeFilter = (changes: Query) => changeQuery({ offset: null, ...CURSORS, ...changes });
+
+/** Identifies what a route's list shows, on any of its pages. */
+export const filterId = ({ path, query }: Route) => href(path, { ...query, ...CURSORS });
+
 /** Re-renders the root component when the address changes. */
 export function useRoute(): Route {
   const [, setHash] = useState(location.hash);

@@ -21,3 +21,11 @@ export function pairs(text = ""): Record<string, string> | null {
 /** Returns only the edited values, so that rings keep any differences in the other settings. */
 export const edited = <T extends object>(before: T, after: Partial<T>) =>
   Object.fromEntries(Object.entries(after).filter(([name, value]) => value !== before[name as keyof T]));
+
+/** Returns random hexadecimal digits. `crypto.randomUUID` would need TLS. */
+export const randomHex = () =>
+  [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+
+/** Returns a resource as the rings spell it, such as `Topic:orders` for `topic: orders`. */
+export const canonicalResource = (text = "") =>
+  text.trim().replace(/^(\w)(\w*):\s*/, (_, first, rest) => `${first.toUpperCase()}${rest.toLowerCase()}:`);

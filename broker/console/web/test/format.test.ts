@@ -1,6 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bytes, count, dateTime, duration, hexDump, indentJson, percent, plain, protocol, rate } from "../src/format";
+import {
+  bytes,
+  count,
+  dateTime,
+  duration,
+  exactBytes,
+  hexDump,
+  indentJson,
+  percent,
+  plain,
+  protocol,
+  rate,
+  visible,
+} from "../src/format";
 
 test("unknown is never 0, and 0 is never unknown", () => {
   for (const format of [bytes, count, dateTime, duration, percent, plain, rate]) {
@@ -46,4 +59,19 @@ test("a protocol version is shown as its release", () => {
     "RocketMQ 5.5.0",
     "Version 0",
   ]);
+});
+
+test("texts that would look alike are quoted", () => {
+  assert.deepEqual(["user/1", "a b", "user/1 ", "a  b", "a\u200bb", '"a"'].map(visible), [
+    "user/1",
+    "a b",
+    '"user/1 "',
+    '"a  b"',
+    '"a\\u{200b}b"',
+    '"\\"a\\""',
+  ]);
+});
+
+test("a size for a form stays exact", () => {
+  assert.deepEqual([10 << 20, (10 << 20) + 1, 2 ** 40].map(exactBytes), ["10MiB", "10485761", "1024GiB"]);
 });

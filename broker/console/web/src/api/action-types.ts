@@ -102,4 +102,5 @@ export interface Backlogs {
   items: Backlog[];
   total: number;
   unknownRings: string[];
+  byAge: boolean;
 }

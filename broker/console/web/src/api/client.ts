@@ -1,4 +1,4 @@
-import { say, t } from "../i18n/text";
+import { sayRefusal, t } from "../i18n/text";
 import { address, type Query } from "../route";
 import type { ApiResponse, Failure, Text } from "./types";
 
@@ -35,9 +35,17 @@ export const hasStatus = (error: unknown, ...statuses: number[]) =>
 export const endsSession = (error: unknown) =>
   error instanceof ApiError && ["login-required", "unknown-proxy-user"].includes(error.reason?.code ?? "");
 
+/** Returns the label that the form on the screen has for a parameter, if it has one. */
+function labelOf(parameter = ""): string | undefined {
+  // A table's value is in the same field whichever way it is written.
+  const name = CSS.escape(parameter.replace(/\..*/s, "").replace(/^base64$/, "text"));
+  const field = (document.querySelector("dialog") ?? document).querySelector<HTMLInputElement>(`main [name="${name}"]`);
+  return (field?.labels?.[0] ?? field?.querySelector("legend"))?.textContent ?? undefined;
+}
+
 export function explain(error: unknown): string {
   if (!(error instanceof ApiError)) return String(error);
-  if (error.reason) return say(error.reason);
+  if (error.reason) return sayRefusal(error.reason, labelOf(error.reason.args.field));
   if (error.status === TOO_LARGE) return t("The console accepts requests of up to 128 KiB. Nothing was changed.");
   if (error.status === UNAUTHORIZED) return t("Your sign-in at the proxy has ended. Reload the page.");
   return error.method === "GET"

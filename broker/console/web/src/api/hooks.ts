@@ -7,6 +7,17 @@ import type { ApiResponse, Session } from "./types";
 
 export const EVERY_MS = { rings: 500, statistics: 1_000, lists: 3_000, surveys: 5_000, verdicts: 15_000 } as const;
 
+/** In place of an interval: loads once, and again after each change that the user makes. */
+export const ONCE = 0;
+/** In place of an interval: keeps the first response, whatever happens. */
+export const FROZEN = -1;
+
+/** The routes that the user may use on the subject of the page, such as `POST send`. */
+export const RoutesContext = createContext<string[]>([]);
+
+/** Returns whether the user may post an action on the subject of the page. */
+export const useMay = (action: string) => useContext(RoutesContext).includes(`POST ${action}`);
+
 export const SessionContext = createContext<Session | null>(null);
 
 export const useSession = () => useContext(SessionContext) as Session;
@@ -36,9 +47,9 @@ const isOutage = (error: unknown) => error instanceof ApiError && (error.status 
  * Loads now, and again `everyMs` after each response, so a view never has two requests in flight. A hidden tab sends no
  * requests.
  */
-export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
+export function useResource<T>(load: Load<T>, everyMs: number): Resource<T> {
   const [state, setState] = useState<{ of?: Load<T>; response?: ApiResponse<T>; error?: unknown }>({});
-  const pauseMs = useContext(PausedContext) ? undefined : everyMs;
+  const pauseMs = useContext(PausedContext) ? Math.min(ONCE, everyMs) : everyMs;
   useLayoutEffect(() => {
     let ended = new AbortController();
     let timer: number | undefined;
@@ -52,7 +63,7 @@ export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
       ask();
     }
     function schedule() {
-      if (pauseMs) timer = window.setTimeout(() => (document.hidden ? schedule() : ask()), pauseMs);
+      if (pauseMs > 0) timer = window.setTimeout(() => (document.hidden ? schedule() : ask()), pauseMs);
     }
     async function ask() {
       const { signal } = ended;
@@ -69,7 +80,7 @@ export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
       schedule();
     }
     ask();
-    addEventListener(CHANGED, reload);
+    if (pauseMs !== FROZEN) addEventListener(CHANGED, reload);
     return () => {
       removeEventListener(CHANGED, reload);
       stop();
@@ -78,7 +89,7 @@ export function useResource<T>(load: Load<T>, everyMs?: number): Resource<T> {
   return { response: state.response, error: state.error, loading: state.of !== load };
 }
 
-export function useApi<T>(path: string, query: Query = {}, everyMs?: number, timeoutMs?: number): Resource<T> {
+export function useApi<T>(path: string, query: Query, everyMs: number, timeoutMs?: number): Resource<T> {
   const target = url(path, query);
   return useResource(
     useCallback((signal) => get<T>(target, signal, timeoutMs), [target, timeoutMs]),
@@ -86,8 +97,10 @@ export function useApi<T>(path: string, query: Query = {}, everyMs?: number, tim
   );
 }
 
-export const useExplanation = <T>(path: string, query?: Query, everyMs?: number) =>
+export const useExplanation = <T>(path: string, query: Query, everyMs: number) =>
   useApi<T>(path, query, everyMs, EXPLANATION_TIMEOUT_MS);
+
+export const useRingNames = () => useApi<string[]>("ring/names", {}, ONCE).response?.data ?? [];
 
 export const EnclosingDialogContext = createContext<{ title: string; isOpen: () => boolean } | null>(null);
 

@@ -3,7 +3,7 @@
 export type Int64 = string;
 export type Time = number;
 export type Text = { code: string; args: Record<string, string>; text: string };
-export type ApiResponse<T> = { data: T; at: Time; missing: Text[] };
+export type ApiResponse<T> = { data: T; at: Time; missing: Text[]; version?: string };
 export type Failure = { error: Text };
 export type Page<T> = { items: T[]; offset: number; more: boolean; total: number | null; totalExact: boolean };
 
@@ -20,6 +20,8 @@ export type Session = {
   mayOperate: boolean;
   nameservers: string[];
 };
+
+export type Offers = { session: Session; routes: string[] };
 
 export type Health = "ok" | "warning" | "critical" | "unknown";
 export type Overview = {

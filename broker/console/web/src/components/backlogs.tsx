@@ -1,9 +1,9 @@
 import type { Backlog, Backlogs } from "../api/action-types";
 import { ApiError } from "../api/client";
-import { useApi } from "../api/hooks";
 import { count } from "../format";
 import { type Phrase, t } from "../i18n/text";
 import type { Query } from "../route";
+import { useBasis } from "./basis";
 import { Loaded, Notice } from "./layout";
 
 const SHOWN = 10;
@@ -32,10 +32,21 @@ function Report({ items, total, unknownRings, title }: Backlogs & { title: Phras
 
 /** Names the groups whose messages a deletion or change would drop. */
 export function DroppedBacklogs({ of, query }: { of: "topic" | "group" | "ring"; query: Query }) {
-  const from = useApi<Backlogs>(`${of}/backlogs`, query);
+  const from = useBasis<Backlogs>(`${of}/backlogs`, query, true);
   // A value may be half typed. If it stays invalid, the change itself is refused.
   if (from.error instanceof ApiError && [400, 409].includes(from.error.status ?? 0)) return null;
   const title =
     of === "ring" ? "Unconsumed messages that a lower limit puts at risk" : "Unconsumed messages that would be lost";
-  return <Loaded from={from}>{(backlogs) => <Report {...backlogs} title={title} />}</Loaded>;
+  return (
+    <Loaded from={from}>
+      {(backlogs) => (
+        <>
+          {of === "topic" && backlogs.byAge && (
+            <Notice tone="warn">{t("Messages that are older than the new retention are removed at once.")}</Notice>
+          )}
+          <Report {...backlogs} title={title} />
+        </>
+      )}
+    </Loaded>
+  );
 }

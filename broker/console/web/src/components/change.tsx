@@ -1,17 +1,20 @@
 import type { ComponentChildren as Children } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Change } from "../api/action-types";
-import { ApiError, send } from "../api/client";
-import { CHANGED, EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
+import { ApiError } from "../api/client";
+import { EVERY_MS, useAction, useApi, useMay } from "../api/hooks";
 import { type Phrase, say, t } from "../i18n/text";
 import { changeQuery, currentRoute, pageId, type Query } from "../route";
 import { edited, type Values } from "../typed";
+import { Basis, useBases, usePost } from "./basis";
 import { Input } from "./controls";
 import { Buttons, Dialog, useDialog } from "./dialog";
 import { Card, Loaded, Notice, Problem } from "./layout";
 import { type Column, column, Table } from "./table";
 
 interface ActionProps {
+  /** The action of the API that the dialog posts. */
+  action: string;
   label: Phrase;
   title: string;
   danger?: boolean;
@@ -20,10 +23,10 @@ interface ActionProps {
   children: Children;
 }
 
-/** A button that opens a dialog. Only users who may make changes see it. */
-export function Action({ label, title, danger, disabled, children }: ActionProps) {
+/** A button that opens a dialog. Only users who may post its action see it. */
+export function Action({ action, label, title, danger, disabled, children }: ActionProps) {
   const open = useDialog();
-  return useSession().mayChange ? (
+  return useMay(action) ? (
     <button
       type="button"
       class={danger ? "danger" : undefined}
@@ -36,8 +39,8 @@ export function Action({ label, title, danger, disabled, children }: ActionProps
 }
 
 /** An {@link Action} whose dialog can also be opened by a link with the parameter `create`. */
-export function Create({ label, children }: { label: Phrase; children: Children }) {
-  return useSession().mayChange ? (
+export function Create({ action, label, children }: Pick<ActionProps, "action" | "label" | "children">) {
+  return useMay(action) ? (
     <>
       <button type="button" class="primary" onClick={() => changeQuery({ create: true })}>
         {t(label)}
@@ -51,14 +54,40 @@ export function Create({ label, children }: { label: Phrase; children: Children 
   ) : null;
 }
 
-export function Check({ label, name, checked }: { label: string; name: string; checked?: boolean }) {
+interface CheckProps {
+  label: string;
+  name: string;
+  checked?: boolean;
+  onChange?: (checked: boolean) => void;
+}
+
+export function Check({ label, name, checked, onChange }: CheckProps) {
   return (
     <label class="check">
-      <input type="checkbox" name={name} defaultChecked={checked} />
+      <input
+        type="checkbox"
+        name={name}
+        defaultChecked={checked}
+        onChange={(event) => onChange?.(event.currentTarget.checked)}
+      />
       {label}
     </label>
   );
 }
+
+/** The choice of one ring, as the field `ring`. It is absent if there is no choice. */
+export const OneRing = ({ rings }: { rings: string[] }) =>
+  rings.length > 1 && (
+    <fieldset class="row">
+      <legend>{t("Ring")}</legend>
+      {rings.map((ring, n) => (
+        <label key={ring} class="check">
+          <input type="radio" name="ring" value={ring} defaultChecked={n === 0} />
+          {ring}
+        </label>
+      ))}
+    </fieldset>
+  );
 
 interface TextAreaProps {
   label: Phrase;
@@ -78,15 +107,20 @@ export function TextArea({ label, ...attributes }: TextAreaProps) {
   );
 }
 
-export const ringErrors = ({ rings }: Change) =>
+/** The result of an action. One that goes to a single ring, or fails as a whole, lists none. */
+type Result = Partial<Change>;
+
+const isDone = (result?: Result) => result !== undefined && result.done !== false;
+
+export const ringErrors = ({ rings = [] }: Result) =>
   rings.flatMap(({ ring, error }) => (error ? [`${ring}: ${say(error)}`] : []));
 
 /** Shows which rings have applied a change, and why the others have not. */
-export function Reached({ change, done, children }: { change: Change; done: string; children?: Children }) {
-  const reached = change.rings.filter(({ error }) => !error).map(({ ring }) => ring);
+export function Reached({ change, done, children }: { change: Result; done: string; children?: Children }) {
+  const reached = (change.rings ?? []).filter(({ error }) => !error).map(({ ring }) => ring);
   return (
-    <Notice tone={change.done ? "good" : "warn"} role="alert">
-      <strong>{change.done ? done : t("The action was only partly completed.")}</strong>
+    <Notice tone={isDone(change) ? "good" : "warn"} role="alert">
+      <strong>{isDone(change) ? done : t("The action was only partly completed.")}</strong>
       {reached.length > 0 && <p>{t("Rings reached: {rings}.", { rings: reached.join(", ") })}</p>}
       {ringErrors(change).map((error) => (
         <p key={error}>{error}</p>
@@ -103,16 +137,16 @@ function leave(page: string, next?: string) {
   if (next && pageId(currentRoute()) === page) location.hash = next;
 }
 
-interface ChangeFormProps {
+interface ChangeFormProps<T> {
   action: string;
   label: Phrase;
-  done: string;
+  done: string | ((result: T) => string);
   request: (values: Values) => object;
   danger?: boolean;
   /** The text that the user must type to enable the button. */
   confirm?: string;
-  /** Renders a note below the fields, unless it returns nothing. */
-  warning?: (values: Values) => string | false;
+  /** Returns the notes below the fields. */
+  warnings?: (values: Values) => (string | false | undefined)[];
   /** Renders what the change would drop, until it is done. */
   preview?: (values: Values) => Children;
   /** The address to go to when the dialog is closed after the change. */
@@ -121,39 +155,35 @@ interface ChangeFormProps {
 }
 
 /** The content of a dialog that applies a change to the rings. The change can be retried until all rings have it. */
-export function ChangeForm({
-  action,
-  label,
-  done,
-  request,
-  danger,
-  confirm,
-  warning,
-  preview,
-  leadsTo,
-  children,
-}: ChangeFormProps) {
+export function ChangeForm<T extends object = Change>(props: ChangeFormProps<T>) {
+  const { action, label, done, request, danger, confirm, warnings, preview, leadsTo, children } = props;
   const [typed, setTyped] = useState<Values>({});
-  const { run, running, result, error } = useAction<Change & { next?: string }>(ringErrors);
-  const next = result?.done ? result.next : undefined;
+  const { run, running, result, error } = useAction<T & Result & { next?: string }>(ringErrors);
+  const { reads, refusals, outdated } = useBases();
+  const post = usePost();
+  const finished = isDone(result);
+  const next = finished ? result?.next : undefined;
   const [page] = useState(pageId(currentRoute()));
+  const element = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => setTyped(valuesOf(element.current as HTMLFormElement)), []);
   // A plain effect waits for the next paint, and never runs if the dialog is closed before then.
   useLayoutEffect(() => () => leave(page, next), [next, page]);
   async function change(form: HTMLFormElement) {
     const values = valuesOf(form);
-    const post = async () => (await send<Change>("POST", `actions/${action}`, request(values))).data;
-    let data = await post();
+    // A change that was partly made has itself outdated what the dialog shows.
+    let data = await post<T & Result>(action, request(values), ({ counts }) => !result && !(counts && values.anyway));
     // The pause of an ordered topic outlasts a request. The node holds each of these for some seconds.
-    while (data.rings.some(({ error }) => error?.code === "resizing")) data = await post();
-    // If the page's subject was deleted, there is nothing to show behind an open dialog.
-    if (!leadsTo || !form.isConnected) dispatchEvent(new Event(CHANGED));
+    while (data.rings?.some(({ error }) => error?.code === "resizing"))
+      data = await post<T & Result>(action, request(values), () => false);
     // If the dialog was closed early, only a deletion leads away: the user may be working on a page that still exists.
-    if (danger && data.done && !form.isConnected) leave(page, leadsTo?.(values));
+    if (danger && isDone(data) && !form.isConnected) leave(page, leadsTo?.(values));
     return { ...data, next: leadsTo?.(values) };
   }
-  const warned = !result?.done && warning?.(typed);
+  const notes = finished ? [] : (warnings?.(typed).filter(Boolean) ?? []);
+  const unconfirmed = confirm !== undefined && typed.confirm?.trim() !== confirm;
   return (
     <form
+      ref={element}
       class="stack"
       onInput={({ currentTarget }) => setTyped(valuesOf(currentTarget))}
       onSubmit={(event) => {
@@ -164,25 +194,30 @@ export function ChangeForm({
         run(() => change(form));
       }}
     >
-      <fieldset class="stack" disabled={result?.done}>
+      <fieldset class="stack" disabled={finished}>
         {children}
         {confirm && <Input label="Type the name to confirm" name="confirm" placeholder={confirm} />}
       </fieldset>
-      {warned && (
+      {notes.length > 0 && (
         <Notice tone="warn" role="status">
-          {warned}
+          {notes.map((note) => (
+            <p key={note}>{note}</p>
+          ))}
         </Notice>
       )}
-      {!result?.done && preview?.(typed)}
+      {!finished && preview?.(typed)}
       {running && <progress aria-label={t("In progress")} />}
-      {result && <Reached change={result} done={done} />}
-      <Problem error={error} />
+      {result && <Reached change={result} done={typeof done === "string" ? done : done(result)} />}
+      <Problem error={outdated ?? error} />
+      {!finished && refusals > 0 && reads.some(({ counts }) => counts) && (
+        <Check name="anyway" label={t("Go ahead even if these numbers change again")} />
+      )}
       <Buttons close={result || running ? "Close" : "Cancel"}>
-        {!result?.done && (
+        {!finished && (
           <button
             type="submit"
-            class={danger || warned ? "primary danger" : "primary"}
-            disabled={running || (confirm !== undefined && typed.confirm?.trim() !== confirm)}
+            class={danger || notes.length > 0 ? "primary danger" : "primary"}
+            disabled={running || unconfirmed || reads.some(({ loading }) => loading)}
           >
             {t(label)}
           </button>
@@ -194,7 +229,7 @@ export function ChangeForm({
 
 /** The initial state of a form that edits the settings of a topic or group. */
 export interface Before<T> {
-  /** The settings of the first ring when the dialog opened. */
+  /** The settings of the first ring, as the dialog has read them. */
   config: T;
   others: T[];
   /** A control that offers to make the rings' settings equal, if they differ. */
@@ -212,10 +247,6 @@ export function WithConfig<T extends { ring: string }>({
   query: Query;
   children: (before: Before<T>) => Children;
 }) {
-  const loaded = useApi<T[]>(path, query);
-  // The initial settings are kept, so that a change that reached only the first ring is resent in full.
-  const first = useRef(loaded);
-  if (!first.current.response) first.current = loaded;
   function form([config, ...others]: T[]) {
     if (!config) return null;
     const differ = others.some((other) => JSON.stringify({ ...other, ring: config.ring }) !== JSON.stringify(config));
@@ -232,10 +263,9 @@ export function WithConfig<T extends { ring: string }>({
     });
   }
   return (
-    <>
-      <Loaded from={first.current}>{form}</Loaded>
-      {!first.current.response && <Buttons />}
-    </>
+    <Basis<T[]> path={path} query={query} fallback={<Buttons />}>
+      {form}
+    </Basis>
   );
 }
 

@@ -1,11 +1,11 @@
 import { Download } from "lucide-preact";
 import type { ComponentChildren as Children, InputHTMLAttributes } from "preact";
-import { useEffect, useId, useLayoutEffect, useState } from "preact/hooks";
+import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { download, url } from "../api/client";
-import { useAction, useApi } from "../api/hooks";
+import { CHANGED, ONCE, useAction, useApi } from "../api/hooks";
 import type { Page } from "../api/types";
 import { type Phrase, t } from "../i18n/text";
-import { changeQuery, currentRoute, type Query } from "../route";
+import { changeFilter, currentRoute, filterId, type Query } from "../route";
 import { Notice, Problem } from "./layout";
 
 const TYPING_MS = 200;
@@ -28,15 +28,22 @@ interface SelectProps {
   name?: string;
   value: string;
   options: [value: string, text: string][];
-  onChange: (value: string) => void;
+  /** Without this, `value` is only the first choice. */
+  onChange?: (value: string) => void;
 }
 
 export function Select({ label, name, value, options, onChange }: SelectProps) {
+  const [chosen, choose] = useState(value);
   const id = useId();
   return (
     <div class="field">
       <label for={id}>{t(label)}</label>
-      <select id={id} name={name} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+      <select
+        id={id}
+        name={name}
+        value={onChange ? value : chosen}
+        onInput={(event) => (onChange ?? choose)(event.currentTarget.value)}
+      >
         {options.map(([option, text]) => (
           <option key={option} value={option}>
             {text}
@@ -50,15 +57,18 @@ export function Select({ label, name, value, options, onChange }: SelectProps) {
 export function Form({
   class: style = "fields",
   onSubmit,
+  onInput,
   children,
 }: {
   class?: string;
+  onInput?: () => void;
   onSubmit: (values: Record<string, string>) => void;
   children: Children;
 }) {
   return (
     <form
       class={style}
+      onInput={onInput}
       onSubmit={(event) => {
         event.preventDefault();
         onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>);
@@ -66,6 +76,33 @@ export function Form({
     >
       {children}
     </form>
+  );
+}
+
+/**
+ * A form whose fields are parameters of the address, and take their default values from it. They start anew when something
+ * else changes the address, so they always describe what the page shows.
+ */
+export function FilterForm({
+  parse,
+  children,
+}: {
+  parse: (values: Record<string, string>) => Query;
+  children: Children;
+}) {
+  const shown = useRef({ filter: "", key: 0 });
+  const filter = filterId(currentRoute());
+  if (shown.current.filter !== filter) shown.current = { filter, key: shown.current.key + 1 };
+  function submit(values: Record<string, string>) {
+    const before = location.hash;
+    changeFilter(parse(values));
+    shown.current.filter = filterId(currentRoute());
+    if (location.hash === before) dispatchEvent(new Event(CHANGED));
+  }
+  return (
+    <Form key={shown.current.key} onSubmit={submit}>
+      {children}
+    </Form>
   );
 }
 
@@ -83,8 +120,12 @@ export function useSettled(typed: string): string {
 export function TopicInput({ initial = "", required }: { initial?: string; required: boolean }) {
   const id = useId();
   const [typed, setTyped] = useState(initial);
-  useLayoutEffect(() => setTyped(initial), [initial]);
-  const { response } = useApi<Page<{ name: string }>>("topics", { search: useSettled(typed), limit: SUGGESTIONS });
+
+  const { response } = useApi<Page<{ name: string }>>(
+    "topics",
+    { search: useSettled(typed), limit: SUGGESTIONS },
+    ONCE,
+  );
   return (
     <>
       <Input
@@ -106,15 +147,15 @@ export function TopicInput({ initial = "", required }: { initial?: string; requi
   );
 }
 
-/** Edits the parameter `search` of the address. */
-export function Search() {
+/** Edits a parameter of the address while the user types. */
+export function Search({ name = "search", label = "Search by name" }: { name?: string; label?: Phrase }) {
   return (
     <input
       type="search"
-      aria-label={t("Search by name")}
-      placeholder={t("Search by name")}
-      value={currentRoute().query.search ?? ""}
-      onInput={(event) => changeQuery({ search: event.currentTarget.value, offset: null })}
+      aria-label={t(label)}
+      placeholder={t(label)}
+      value={currentRoute().query[name] ?? ""}
+      onInput={(event) => changeFilter({ [name]: event.currentTarget.value })}
     />
   );
 }
@@ -126,7 +167,7 @@ export function Filter({ name, label }: { name: string; label: Phrase }) {
       <input
         type="checkbox"
         checked={currentRoute().query[name] === "true"}
-        onChange={(event) => changeQuery({ [name]: event.currentTarget.checked, offset: null })}
+        onChange={(event) => changeFilter({ [name]: event.currentTarget.checked })}
       />
       {t(label)}
     </label>

@@ -1,9 +1,10 @@
 import { type ComponentChildren as Children, createContext, type VNode } from "preact";
 import { useCallback, useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { send } from "../api/client";
-import { EnclosingDialogContext, useAction, useResource } from "../api/hooks";
+import { EnclosingDialogContext, ONCE, useAction, useResource } from "../api/hooks";
 import type { ApiResponse } from "../api/types";
 import { type Phrase, t } from "../i18n/text";
+import { BasesProvider, useBases } from "./basis";
 import { Loaded, Notice, Problem } from "./layout";
 
 /** A modal dialog. The browser keeps the focus inside, closes it on Escape, and restores the focus. */
@@ -15,7 +16,9 @@ export function Dialog({ title, onClose, children }: { title: string; onClose: (
     <dialog ref={dialog} aria-label={title} onClose={onClose}>
       <div class="stack">
         <h2>{title}</h2>
-        <EnclosingDialogContext.Provider value={enclosing}>{children}</EnclosingDialogContext.Provider>
+        <EnclosingDialogContext.Provider value={enclosing}>
+          <BasesProvider>{children}</BasesProvider>
+        </EnclosingDialogContext.Provider>
       </div>
     </dialog>
   );
@@ -71,16 +74,17 @@ export function Commit({
   disabled?: boolean;
   onClick: () => void;
 }) {
+  const { outdated, reads } = useBases();
   return (
     <>
       {state.running && <progress aria-label={t("In progress")} />}
-      <Problem error={state.error} />
+      <Problem error={outdated ?? state.error} />
       <Buttons close={state.running || state.result ? "Close" : "Cancel"}>
         {!state.result && (
           <button
             type="button"
             class="primary"
-            disabled={disabled || state.running}
+            disabled={disabled || state.running || reads.some(({ loading }) => loading)}
             onClick={({ currentTarget }) => {
               // This button is about to be removed; keep the focus in the dialog.
               (currentTarget.previousElementSibling as HTMLElement).focus();
@@ -121,6 +125,7 @@ function Confirmation<T extends { done: boolean }>({
   const path = `actions/${action}`;
   const preview = useResource(
     useCallback((signal) => send<T>("POST", path, { ...request, dryRun: true }, signal), [path, request]),
+    ONCE,
   );
   const change = useAction<ApiResponse<T>>(({ data }) =>
     data.done ? [] : [t("The action was only partly completed.")],

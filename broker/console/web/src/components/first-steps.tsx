@@ -1,4 +1,4 @@
-import { useSession } from "../api/hooks";
+import { useMay, useSession } from "../api/hooks";
 import { type Phrase, t } from "../i18n/text";
 import { href } from "../route";
 import { Facts } from "./layout";
@@ -13,7 +13,8 @@ const quoted = (word: string) => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** Replaces an empty topic list. Shows where clients connect and how to send a first message. */
 export function FirstSteps() {
-  const { nameservers, node, user, mayChange, mayOperate } = useSession();
+  const { nameservers, node, user, mayOperate } = useSession();
+  const mayCreate = useMay("create-topic");
   const address = nameservers.join(";");
   const state: Phrase = user && !mayOperate ? "There is no topic that you may see." : "This cluster has no topics yet.";
   return (
@@ -29,7 +30,7 @@ export function FirstSteps() {
       <p>{t("Create a topic, send a message and read it:")}</p>
       <pre lang="en">{[`export RINGMQ_NAMESRV=${quoted(address)}`, ...COMMANDS].join("\n")}</pre>
       {user && <p class="muted">{t("The commands also need a user's credentials; see ringmq --help.")}</p>}
-      {mayChange && (
+      {mayCreate && (
         <div class="row">
           <a class="button" href={href(["topics"], { create: "true" })}>
             {t("Create a topic here")}

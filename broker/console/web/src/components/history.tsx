@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
 import type { LastHour } from "../api/explain-types";
-import { useApi } from "../api/hooks";
+import { ONCE, useApi } from "../api/hooks";
 import type { Sample } from "../api/types";
 import { count, rate } from "../format";
 import { extended, withGaps } from "../history";
@@ -59,7 +59,7 @@ export function LiveHistory({
   const live = useRef<Sample[]>([]);
   const { name, inPerSecond = null, outPerSecond = null, lag = null } = row;
   live.current = extended(live.current, [{ at, inPerSecond, outPerSecond, lag }], at);
-  const points = useApi<LastHour>(`${kind}/history`, { name }).response?.data.points ?? [];
+  const points = useApi<LastHour>(`${kind}/history`, { name }, ONCE).response?.data.points ?? [];
   const minutes = points.map(({ at, perSecond, lag }) => ({
     at,
     inPerSecond: perSecond,

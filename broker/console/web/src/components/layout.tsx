@@ -1,35 +1,37 @@
 import { CircleAlert, CircleCheck, CircleHelp, Info, TriangleAlert } from "lucide-preact";
 import { type ComponentChildren as Children, createContext } from "preact";
 import { useEffect } from "preact/hooks";
-import { ApiError, explain } from "../api/client";
+import { ApiError, explain, hasStatus } from "../api/client";
 import type { Resource } from "../api/hooks";
 import { dateTime } from "../format";
 import { type Phrase, say, t } from "../i18n/text";
-import { href } from "../route";
+import { lastAddress } from "../place";
 
 const ICONS = { good: CircleCheck, warn: TriangleAlert, bad: CircleAlert, info: Info, neutral: CircleHelp };
 
 export type Tone = keyof typeof ICONS;
 
-export function Heading({
-  title,
-  parent,
-  children,
-}: {
+interface HeadingProps {
   title: string;
-  parent?: [Phrase, string];
+  /** The list that the page belongs to, which is shown as the user has left it. */
+  parent?: [title: Phrase, path: string[], query?: Record<string, string>];
+  /** The page's subject. One that does not exist has no actions. */
+  subject?: Resource<unknown>;
   children?: Children;
-}) {
+}
+
+export function Heading({ title, parent, subject, children }: HeadingProps) {
+  const exists = !subject || (Boolean(subject.response ?? subject.error) && !hasStatus(subject.error, 404));
   useEffect(() => {
     document.title = `${title} · RingMQ`;
   }, [title]);
   return (
     <div class="row spread">
       <div>
-        {parent && <a href={href([parent[1]])}>{t(parent[0])}</a>}
+        {parent && <a href={lastAddress(parent[1], parent[2])}>{t(parent[0])}</a>}
         <h1>{title}</h1>
       </div>
-      <div class="row">{children}</div>
+      <div class="row">{exists && children}</div>
     </div>
   );
 }

@@ -1,13 +1,12 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { useApi } from "../api/hooks";
+import { type Resource, useApi } from "../api/hooks";
 import type { Message, Messages } from "../api/types";
 import { bytes, dateTime, instant } from "../format";
 import { type Phrase, t } from "../i18n/text";
 import { currentRoute, href, type Query } from "../route";
 import { Input } from "./controls";
 import { Badge, Loaded, Notice } from "./layout";
-import { type Column, column, figure, PAGE_SIZE, Pager, Table } from "./table";
+import { type Column, CursorPager, column, cursor, figure, PAGE_SIZE, Table } from "./table";
 
 export const messageKey = ({ ring, position }: Pick<Message, "ring" | "position">) => `${ring} / ${position}`;
 
@@ -36,6 +35,9 @@ const COLUMNS: Column<Message>[] = [
   figure("Size", ({ body }) => bytes(body.bytes)),
 ];
 
+const liteTopicOf = ({ properties }: Message) => properties.__LITE_TOPIC;
+const LITE_TOPIC = column<Message>("Lite topic", (message) => <span class="breakable">{liteTopicOf(message)}</span>);
+
 export function MessageTable({
   messages,
   empty,
@@ -54,31 +56,35 @@ export function MessageTable({
       rows={messages}
       id={messageKey}
       empty={empty}
-      columns={[...COLUMNS.filter(({ title }) => !omit.includes(title)), ...extra]}
+      columns={[
+        ...COLUMNS.filter(({ title }) => !omit.includes(title)),
+        ...(messages.some(liteTopicOf) ? [LITE_TOPIC] : []),
+        ...extra,
+      ]}
     />
   );
 }
 
+/** Reads the page of a search that the address names. */
+export const useMessages = (path: string, query: Query, everyMs: number) =>
+  useApi<Messages>(path, { ...query, limit: PAGE_SIZE, cursor: cursor() }, everyMs);
+
 interface Props {
-  path: string;
-  query: Query;
-  /** The request parameter that takes the cursor of the previous response. */
-  cursorAs?: string;
+  found: Resource<Messages>;
+  /** Whether the search skips messages, so that a page can be short. */
+  filtered?: boolean;
   children: (messages: Message[]) => ComponentChildren;
 }
 
-/** Paginates search results. Give it a key that changes with the search. */
-export function MessagePages({ path, query, cursorAs = "cursor", children }: Props) {
-  const [cursors, setCursors] = useState<string[]>([]);
-  const found = useApi<Messages>(path, { ...query, limit: PAGE_SIZE, [cursorAs]: cursors.at(-1) ?? query[cursorAs] });
-  const { more = false, cursor = null, stoppedAt } = found.response?.data ?? {};
+export function MessagePages({ found, filtered, children }: Props) {
+  const { more = false, cursor: next = null, stoppedAt } = found.response?.data ?? {};
   return (
     <>
       <Loaded from={found}>{({ items }) => children(items)}</Loaded>
-      {more && cursor === null && (
+      {more && next === null && (
         <Notice tone="info">{t("There are more results. Choose a shorter time range.")}</Notice>
       )}
-      {stoppedAt !== undefined && !found.loading && (query.tag || query.text) && (
+      {stoppedAt !== undefined && !found.loading && filtered && (
         <Notice tone="info" role="status">
           {t(
             "The search has stopped at the messages of {time}, because one request scans only a part of a topic. Press Next to continue.",
@@ -86,10 +92,7 @@ export function MessagePages({ path, query, cursorAs = "cursor", children }: Pro
           )}
         </Notice>
       )}
-      <Pager
-        back={cursors.length > 0 && (() => setCursors(cursors.slice(0, -1)))}
-        on={more && cursor !== null && (() => found.loading || setCursors([...cursors, cursor]))}
-      />
+      <CursorPager next={more ? next : null} loading={found.loading} />
     </>
   );
 }

@@ -4,7 +4,7 @@ import { useContext } from "preact/hooks";
 import type { Page } from "../api/types";
 import { count } from "../format";
 import { type Phrase, t } from "../i18n/text";
-import { changeQuery, currentRoute } from "../route";
+import { changeFilter, changeQuery, currentRoute } from "../route";
 import { Empty, LacksRingContext } from "./layout";
 
 export const PAGE_SIZE = 50;
@@ -84,7 +84,7 @@ function Header<Row>({ title, figure, sort }: Column<Row>) {
   return (
     <th scope="col" class={figure ? "figure" : undefined} aria-sort={sorted ? direction : undefined}>
       {sort ? (
-        <button type="button" onClick={() => changeQuery({ sort, order, offset: null })}>
+        <button type="button" onClick={() => changeFilter({ sort, order })}>
           {t(title)}
           {sorted ? <Arrow /> : <ChevronsUpDown />}
         </button>
@@ -117,24 +117,45 @@ export function PagedTable<Row>({
   );
 }
 
-export function Pager({
-  back,
-  on,
-  children,
-}: {
-  back: false | (() => void);
-  on: false | (() => void);
-  children?: Children;
-}) {
+/** The address keeps the cursors of this many earlier pages. From the earliest, Previous leads to the first page. */
+const TRAIL = 10;
+
+/** Returns the cursor of the page that the address names, for a list with a {@link CursorPager}. */
+export const cursor = () => currentRoute().query.after;
+
+/** Turns the pages of a list that continues at the cursor `next`. */
+export function CursorPager({ next, loading }: { next?: string | null; loading: boolean }) {
+  const { after, before } = currentRoute().query;
+  const trail = new URLSearchParams(before).getAll("c");
+  const turn = (cursors: string[]) =>
+    changeQuery({
+      after: cursors.at(-1),
+      before: new URLSearchParams(cursors.slice(-1 - TRAIL, -1).map((each) => ["c", each])).toString(),
+    });
+  return (
+    <Pager
+      back={after !== undefined && (() => turn(trail))}
+      on={next != null && (() => loading || turn([...trail, ...(after ? [after] : []), next]))}
+    />
+  );
+}
+
+function Pager({ back, on, children }: { back: false | (() => void); on: false | (() => void); children?: Children }) {
   if (!back && !on) return null;
+  const from = (turn: false | (() => void)) => (event: { currentTarget: HTMLElement }) => {
+    // The next page is read from its first row.
+    const list = event.currentTarget.closest(".card");
+    if (list && list.getBoundingClientRect().top < 0) list.scrollIntoView();
+    if (turn) turn();
+  };
   return (
     <div class="row end">
       <small role="status">{children}</small>
-      <button type="button" disabled={!back} onClick={back || undefined}>
+      <button type="button" disabled={!back} onClick={from(back)}>
         <ChevronLeft />
         {t("Previous")}
       </button>
-      <button type="button" disabled={!on} onClick={on || undefined}>
+      <button type="button" disabled={!on} onClick={from(on)}>
         {t("Next")}
         <ChevronRight />
       </button>

@@ -15,6 +15,7 @@ export const zhByCode: Record<string, string> = {
   "not-json": "请以 application/json 发送请求体。",
   refused: "未执行：{detail}",
   conflict: "未执行：键 {key} 的版本是 {version}，而不是 {expected}。不存在的键版本为 0。",
+  changed: "未执行：此修改所依据的内容已经变化，请重新读取。",
   "unknown-outcome": "无法确定写入是否生效：{detail}",
   busy: "控制台请求过多，请重试。",
   unavailable: "集群无响应：{detail}",
@@ -288,11 +289,3 @@ export const zhKinds: Record<string, string> = {
   cluster: "集群",
   "waiting message": "等待中的消息",
 };
-
-/** The values of the argument `detail` that come from the console rather than from a node. */
-export const zhDetails = new Map([
-  ["no leader is known", "没有已知的主节点"],
-  ["all of its nodes are down or out of reach", "它的所有节点都已停止或无法连接"],
-  ["an election is under way", "正在选举"],
-  ["it is down or out of reach", "节点已停止或无法连接"],
-]);

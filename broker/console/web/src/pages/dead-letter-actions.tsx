@@ -1,9 +1,10 @@
 import { useCallback, useState } from "preact/hooks";
 import type { Progress } from "../api/action-types";
-import { send } from "../api/client";
-import { useAction, useResource } from "../api/hooks";
+import { hasStatus, send } from "../api/client";
+import { EVERY_MS, FROZEN, useAction, useApi, useResource } from "../api/hooks";
 import type { Message, Resent } from "../api/types";
-import { Reached, ringErrors } from "../components/change";
+import { useBasis, usePost } from "../components/basis";
+import { Action, Reached, ringErrors } from "../components/change";
 import { Commit } from "../components/dialog";
 import { Facts, Loaded, Notice } from "../components/layout";
 import { messageKey } from "../components/message-list";
@@ -14,8 +15,6 @@ interface ChosenProps {
   group: string;
   resend: boolean;
   letters: Message[];
-  /** Receives the keys of the dead letters that were just handled. */
-  onHandled: (keys: string[]) => void;
 }
 
 function letterErrors({ results }: Pick<Resent, "results">): string[] {
@@ -28,17 +27,42 @@ function letterErrors({ results }: Pick<Resent, "results">): string[] {
   return n > 0 ? [stillOpen, ...errors] : errors;
 }
 
-export function HandleChosen({ group, resend, letters, onHandled }: ChosenProps) {
+/** A resend would create a group again that has been deleted meanwhile. */
+function SameGroup({ name }: { name: string }) {
+  useBasis("group/config", { name });
+  return null;
+}
+
+/** The buttons for some dead letters. `exists` is false if their group has been deleted. */
+export function LetterActions({ exists, ...chosen }: Omit<ChosenProps, "resend"> & { exists: boolean }) {
+  const disabled = chosen.letters.length === 0;
+  return (
+    <>
+      {exists && (
+        <Action action="resend" label="Resend" title={t("Resend")} disabled={disabled}>
+          <HandleChosen {...chosen} resend />
+        </Action>
+      )}
+      <Action action="dismiss" label="Dismiss" title={t("Dismiss")} disabled={disabled}>
+        <HandleChosen {...chosen} resend={false} />
+      </Action>
+    </>
+  );
+}
+
+export const useGroupExists = (name: string) =>
+  !hasStatus(useApi("group", { name, limit: 1 }, EVERY_MS.surveys).error, 404);
+
+function HandleChosen({ group, resend, letters }: ChosenProps) {
+  const post = usePost();
   const action = useAction<Resent>(letterErrors);
   const n = letters.length;
   const again = letters.filter(({ handled }) => handled).length;
   const results = action.result?.results;
   const handled = results?.filter(({ error }) => error === null) ?? [];
-  async function handle() {
-    const messages = letters.map(({ ring, position }) => ({ ring, position }));
-    const { data } = await send<Resent>("POST", resend ? "actions/resend" : "actions/dismiss", { group, messages });
-    onHandled(data.results.filter(({ error, leftOpen }) => error === null && !leftOpen).map(messageKey));
-    return data;
+  function handle() {
+    const messages = letters.map(({ ring, position, handled }) => ({ ring, position, ifOpen: !handled }));
+    return post<Resent>(resend ? "resend" : "dismiss", { group, messages });
   }
   return (
     <>
@@ -47,6 +71,7 @@ export function HandleChosen({ group, resend, letters, onHandled }: ChosenProps)
           ? t("The selected messages ({n}) are redelivered to group {group} only.", { group, n })
           : t("The selected messages ({n}) are marked as handled, and not delivered.", { n })}
       </p>
+      {resend && <SameGroup name={group} />}
       {resend && again > 0 && !results && (
         <Notice tone="warn">{t("Resent or dismissed before: {n}.", { n: again })}</Notice>
       )}
@@ -72,10 +97,12 @@ export function HandleChosen({ group, resend, letters, onHandled }: ChosenProps)
  * Handles, in repeated calls, the dead letters that were open when the dialog counted them. Closing the dialog stops
  * it.
  */
-export function HandleAll({ group, resend, onEnd }: { group: string; resend: boolean; onEnd: () => void }) {
-  const path = resend ? "actions/resend-all" : "actions/dismiss-all";
+export function HandleAll({ group, resend }: { group: string; resend: boolean }) {
+  const post = usePost();
+  const name = resend ? "resend-all" : "dismiss-all";
   const preview = useResource(
-    useCallback((signal) => send<Progress>("POST", path, { group, dryRun: true }, signal), [path, group]),
+    useCallback((signal) => send<Progress>("POST", `actions/${name}`, { group, dryRun: true }, signal), [name, group]),
+    FROZEN,
   );
   const action = useAction<Progress>((progress) => [
     ...ringErrors(progress),
@@ -85,14 +112,10 @@ export function HandleAll({ group, resend, onEnd }: { group: string; resend: boo
   ]);
   const [handled, setHandled] = useState(0);
   async function handle(until?: number) {
-    try {
-      for (;;) {
-        const { data } = await send<Progress>("POST", path, { group, until });
-        setHandled((before) => before + data.handled);
-        if (!data.remaining || action.isClosed()) return data;
-      }
-    } finally {
-      onEnd();
+    for (;;) {
+      const data = await post<Progress>(name, { group, until });
+      setHandled((before) => before + data.handled);
+      if (!data.remaining || action.isClosed()) return data;
     }
   }
   const counted = preview.response?.data;
@@ -107,6 +130,7 @@ export function HandleAll({ group, resend, onEnd }: { group: string; resend: boo
             })}{" "}
         {t("This action ignores the time range selected on the page.")}
       </p>
+      {resend && <SameGroup name={group} />}
       <Loaded from={preview}>
         {({ remaining }) => (
           <div role="status">

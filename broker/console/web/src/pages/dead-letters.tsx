@@ -1,17 +1,16 @@
 import { useState } from "preact/hooks";
-import { useSession } from "../api/hooks";
+import { EVERY_MS, useMay } from "../api/hooks";
 import type { GroupRow, Message } from "../api/types";
-import { Action } from "../components/change";
-import { Export, Filter, Form } from "../components/controls";
-import { useDialog } from "../components/dialog";
-import { Badge, Card, Heading } from "../components/layout";
+import { Action, isForbidden } from "../components/change";
+import { Export, Filter, FilterForm } from "../components/controls";
+import { Badge, Card, Heading, Notice } from "../components/layout";
 import { Listing } from "../components/listing";
-import { MessagePages, MessageTable, messageKey, TimeSpan, typedSpan } from "../components/message-list";
+import { MessagePages, MessageTable, messageKey, TimeSpan, typedSpan, useMessages } from "../components/message-list";
 import { column, figure } from "../components/table";
 import { count } from "../format";
 import { t } from "../i18n/text";
-import { changeQuery, currentRoute, href } from "../route";
-import { HandleAll, HandleChosen } from "./dead-letter-actions";
+import { currentRoute, filterId, href } from "../route";
+import { HandleAll, LetterActions, useGroupExists } from "./dead-letter-actions";
 
 export function DeadLettersPage() {
   return (
@@ -35,42 +34,51 @@ export function DeadLettersPage() {
   );
 }
 
+const PREFIX = "%DLQ%";
+
+/** Returns the group whose dead letters a topic holds, if it does. */
+export const deadLetterGroup = (topic = "") =>
+  topic.startsWith(PREFIX) ? { group: topic.slice(PREFIX.length) } : undefined;
+
 export function DeadLettersOfGroup({ name: group }: { name: string }) {
   const { from, to, handled } = currentRoute().query;
   const query = { group, from, to, open: !handled };
-  const [searches, setSearches] = useState(0);
-  const key = `${searches} ${from} ${to} ${handled}`;
-  const reload = () => setSearches((before) => before + 1);
-  function search(values: Record<string, string>) {
-    changeQuery(typedSpan(values));
-    reload();
-  }
+  const key = filterId(currentRoute());
+  const letters = useMessages("dead-letters", query, EVERY_MS.lists);
+  const exists = useGroupExists(group);
   return (
     <>
-      <Heading title={group} parent={["Dead letters", "dead-letters"]}>
-        <Export key={`csv ${key}`} path="dead-letters/export" query={query} format="csv" />
-        <Export key={`json ${key}`} path="dead-letters/export" query={query} format="json" />
-        <Action label="Resend all" title={t("Resend all")}>
-          <HandleAll group={group} resend onEnd={reload} />
-        </Action>
-        <Action label="Dismiss all" title={t("Dismiss all")} danger>
-          <HandleAll group={group} resend={false} onEnd={reload} />
+      <Heading title={group} parent={["Dead letters", ["dead-letters"]]} subject={letters}>
+        {!isForbidden(letters.error) &&
+          (["csv", "json"] as const).map((format) => (
+            <Export key={format + key} path="dead-letters/export" query={query} format={format} />
+          ))}
+        {exists && (
+          <Action action="resend-all" label="Resend all" title={t("Resend all")}>
+            <HandleAll group={group} resend />
+          </Action>
+        )}
+        <Action action="dismiss-all" label="Dismiss all" title={t("Dismiss all")} danger>
+          <HandleAll group={group} resend={false} />
         </Action>
       </Heading>
+      {!exists && letters.response && (
+        <Notice tone="info">{t("This group does not exist. Create it to resend its dead letters.")}</Notice>
+      )}
       <Card>
         <div class="fields spread">
-          <Form onSubmit={search}>
+          <FilterForm parse={typedSpan}>
             <TimeSpan />
             <button type="submit" class="primary">
               {t("Find")}
             </button>
-          </Form>
+          </FilterForm>
           <Filter name="handled" label="Include resent and dismissed" />
         </div>
       </Card>
       <Card>
-        <MessagePages key={key} path="dead-letters" query={query}>
-          {(letters) => <Letters group={group} listed={letters} />}
+        <MessagePages found={letters}>
+          {(listed) => <Letters group={group} exists={exists} letters={listed} />}
         </MessagePages>
       </Card>
     </>
@@ -93,54 +101,37 @@ export const LetterState = ({ handled }: Pick<Message, "handled">) => (
   </span>
 );
 
-/** The list of dead letters. Those that are handled here keep their rows until the list is reloaded. */
-function Letters({ group, listed }: { group: string; listed: Message[] }) {
-  const { mayChange } = useSession();
-  const open = useDialog();
+/** A letter is selected together with its state, so one that somebody handles is no longer selected. */
+const tick = (letter: Message) => `${messageKey(letter)} ${letter.handled}`;
+
+function Letters({ group, exists, letters }: { group: string; exists: boolean; letters: Message[] }) {
+  const mayChange = useMay("dismiss");
   const [ticked, setTicked] = useState<string[]>([]);
-  const [handled, setHandled] = useState<string[]>([]);
-  const letters = listed.map((letter) =>
-    handled.includes(messageKey(letter)) ? { ...letter, handled: true } : letter,
-  );
-  const chosen = letters.filter((letter) => ticked.includes(messageKey(letter)));
+  const chosen = letters.filter((letter) => ticked.includes(tick(letter)));
   const untouched = letters.filter((letter) => !letter.handled);
   const all = untouched.length > 0 && untouched.every((letter) => chosen.includes(letter));
-  function done(keys: string[]) {
-    setHandled((before) => [...before, ...keys]);
-    setTicked((before) => before.filter((key) => !keys.includes(key)));
-  }
+
   const checkbox = (letter: Message) => (
     <input
       type="checkbox"
       aria-label={t("Select {name}", { name: letter.id ?? letter.offsetId })}
       checked={chosen.includes(letter)}
       onChange={({ currentTarget }) => {
-        const others = ticked.filter((key) => key !== messageKey(letter));
-        setTicked(currentTarget.checked ? [...others, messageKey(letter)] : others);
+        const others = ticked.filter((key) => key !== tick(letter));
+        setTicked(currentTarget.checked ? [...others, tick(letter)] : others);
       }}
     />
   );
-  const button = (label: "Resend" | "Dismiss") => (
-    <button
-      type="button"
-      disabled={chosen.length === 0}
-      onClick={() =>
-        open(t(label), <HandleChosen group={group} resend={label === "Resend"} letters={chosen} onHandled={done} />)
-      }
-    >
-      {t(label)}
-    </button>
-  );
+
   return (
     <>
       {mayChange && letters.length > 0 && (
         <div class="row end">
           <label class="row">
-            <input type="checkbox" checked={all} onChange={() => setTicked(all ? [] : untouched.map(messageKey))} />
+            <input type="checkbox" checked={all} onChange={() => setTicked(all ? [] : untouched.map(tick))} />
             {t("Select this page")}
           </label>
-          {button("Resend")}
-          {button("Dismiss")}
+          <LetterActions group={group} exists={exists} letters={chosen} />
         </div>
       )}
       <MessageTable

@@ -2,7 +2,7 @@ import { Download, RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { url } from "../api/client";
 import type { Checkup } from "../api/explain-types";
-import { useExplanation } from "../api/hooks";
+import { ONCE, useExplanation } from "../api/hooks";
 import { Diagnoses } from "../components/diagnosis";
 import { TONES } from "../components/findings";
 import { Card, Heading, Loaded, Notice } from "../components/layout";
@@ -28,7 +28,7 @@ export function DoctorPage() {
 
 function Check() {
   return (
-    <Loaded from={useExplanation<Checkup>("doctor")}>
+    <Loaded from={useExplanation<Checkup>("doctor", {}, ONCE)}>
       {(checkup, at) => (
         <>
           <Summary {...checkup} at={at} />

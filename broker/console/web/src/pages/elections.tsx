@@ -1,9 +1,9 @@
 import { Fragment } from "preact";
-import { useState } from "preact/hooks";
 import type { Election, Ring } from "../api/types";
 import { column, figure, Table } from "../components/table";
 import { dateTime, duration, instant } from "../format";
 import { named, type Phrase, t } from "../i18n/text";
+import { changeQuery, currentRoute } from "../route";
 
 const RECENT = 5;
 const CAUSES: Record<string, Phrase> = {
@@ -13,14 +13,14 @@ const CAUSES: Record<string, Phrase> = {
 };
 
 export function Elections({ ring, now }: { ring: Ring; now: number }) {
-  const [all, setAll] = useState(false);
+  const all = currentRoute().query.elections === ring.name;
   const elections = all ? ring.elections : ring.elections.slice(0, RECENT);
   return (
     <>
       <div class="row spread">
         <h3>{t("Elections")}</h3>
         {ring.elections.length > RECENT && (
-          <button type="button" aria-pressed={all} onClick={() => setAll(!all)}>
+          <button type="button" aria-pressed={all} onClick={() => changeQuery({ elections: !all && ring.name })}>
             {t("Show all {n}", { n: ring.elections.length })}
           </button>
         )}

@@ -41,7 +41,7 @@ function Fields({ maxRetries, consume, broadcast }: Options) {
 }
 
 export const CreateGroup = () => (
-  <Create label="Create a group">
+  <Create action="create-group" label="Create a group">
     <ChangeForm
       action="create-group"
       label="Create"
@@ -58,7 +58,7 @@ export const CreateGroup = () => (
 export function GroupActions({ name, group }: { name: string; group?: GroupRow }) {
   return (
     <>
-      <Action label="Change" title={t("Change {name}", { name })}>
+      <Action action="change-group" label="Change" title={t("Change {name}", { name })}>
         <WithConfig<GroupConfig> path="group/config" query={{ name }}>
           {({ config, offer, changes }) => (
             <ChangeForm
@@ -73,7 +73,7 @@ export function GroupActions({ name, group }: { name: string; group?: GroupRow }
           )}
         </WithConfig>
       </Action>
-      <Action label="Delete" title={t("Delete {name}", { name })} danger>
+      <Action action="delete-group" label="Delete" title={t("Delete {name}", { name })} danger>
         <DeleteGroup name={name} group={group} />
       </Action>
     </>
@@ -93,13 +93,7 @@ function DeleteGroup({ name, group }: { name: string; group?: GroupRow }) {
       danger
     >
       <Notice tone="bad">
-        <p>{t("Every ring deletes the group with its offsets and its waiting retries. This cannot be undone.")}</p>
-        <p>
-          {t("Lag: {lag}. Open dead letters: {deadLetters}.", {
-            lag: count(group?.lag),
-            deadLetters: count(group?.deadLetters),
-          })}
-        </p>
+        {t("Every ring deletes the group with its offsets and its waiting retries. This cannot be undone.")}
       </Notice>
       {Boolean(group?.clients) && (
         <Notice tone="warn">

@@ -1,9 +1,9 @@
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import type { Explanation } from "../api/explain-types";
-import { EVERY_MS, useApi, useExplanation, useSession } from "../api/hooks";
-import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Reset, Subscription, Threads } from "../api/types";
-import { Input, Select } from "../components/controls";
-import { Buttons, Confirm, useDialog } from "../components/dialog";
+import { EVERY_MS, ONCE, useApi, useExplanation } from "../api/hooks";
+import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Subscription, Threads } from "../api/types";
+import { Action } from "../components/change";
+import { Buttons, useDialog } from "../components/dialog";
 import { LiveHistory } from "../components/history";
 import { Badge, Card, Empty, Facts, Heading, Loaded } from "../components/layout";
 import { Listing } from "../components/listing";
@@ -13,6 +13,7 @@ import { t } from "../i18n/text";
 import { href } from "../route";
 import { CreateGroup, GroupActions, GroupSettings } from "./group-actions";
 import { LossesCard } from "./losses";
+import { ResetOffsets } from "./reset";
 import { Verdict } from "./verdict";
 
 const deadLetterLink = ({ name, deadLetters }: GroupRow) =>
@@ -54,22 +55,13 @@ export function GroupsPage() {
 export function GroupPage({ name }: { name: string }) {
   const details = useApi<GroupDetails>("group", { name, ...paging("queues") }, EVERY_MS.statistics);
   const explanation = useExplanation<Explanation>("group/explain", { name }, EVERY_MS.verdicts);
-  const { mayChange } = useSession();
-  const open = useDialog();
-  const topics = [...new Set(details.response?.data.queues.items.map((queue) => queue.topic))];
+  const topics = details.response?.data.queues.items.map((queue) => queue.topic) ?? [];
   return (
     <>
-      <Heading title={name} parent={["Groups", "groups"]}>
-        {mayChange && topics.length > 0 && (
-          <button
-            type="button"
-            onClick={() =>
-              open(t("Reset the offsets of {name}", { name }), <ResetOffsets group={name} topics={topics} />)
-            }
-          >
-            {t("Reset offsets")}
-          </button>
-        )}
+      <Heading title={name} parent={["Groups", ["groups"]]} subject={details}>
+        <Action action="reset-offsets" label="Reset offsets" title={t("Reset the offsets of {name}", { name })}>
+          <ResetOffsets group={name} topic={topics.find((topic) => !topic.startsWith("%RETRY%")) ?? topics[0]} />
+        </Action>
         <GroupActions name={name} group={details.response?.data.group} />
       </Heading>
       <Verdict from={explanation} />
@@ -194,7 +186,7 @@ function ClientsCard({ group }: { group: string }) {
 }
 
 function ClientThreads({ group, client }: { group: string; client: string }) {
-  const told = useApi<Threads>("group/threads", { name: group, client });
+  const told = useApi<Threads>("group/threads", { name: group, client }, ONCE);
   return (
     <>
       <Loaded from={told}>
@@ -209,88 +201,6 @@ function ClientThreads({ group, client }: { group: string; client: string }) {
         )}
       </Loaded>
       <Buttons />
-    </>
-  );
-}
-
-function ResetOffsets({ group, topics }: { group: string; topics: string[] }) {
-  const [topic, setTopic] = useState(topics.find((name) => !name.startsWith("%RETRY%")) ?? topics[0] ?? "");
-  const [to, setTo] = useState("earliest");
-  const [typed, setTyped] = useState("");
-  const time = to === "time" ? Date.parse(typed) : undefined;
-  return (
-    <>
-      <div class="fields">
-        <Select label="Topic" value={topic} options={topics.map((name) => [name, name])} onChange={setTopic} />
-        <Select
-          label="Reset to"
-          value={to}
-          options={[
-            ["earliest", t("Oldest message")],
-            ["time", t("A point in time")],
-            ["latest", t("The end of the queue")],
-          ]}
-          onChange={setTo}
-        />
-        {to === "time" && (
-          <Input
-            label="Time"
-            type="datetime-local"
-            step={1}
-            defaultValue={typed}
-            onInput={(event) => setTyped(event.currentTarget.value)}
-          />
-        )}
-      </div>
-      {Number.isNaN(time) ? (
-        <Buttons close="Cancel" />
-      ) : (
-        <Confirm<Reset>
-          action="reset-offsets"
-          request={{ group, topic, to, time }}
-          label="Reset offsets"
-          done={t("The offsets were reset.")}
-          possible={({ again }) => again !== null}
-        >
-          {(reset) => <ResetEffect {...reset} topic={topic} />}
-        </Confirm>
-      )}
-    </>
-  );
-}
-
-function ResetEffect({ again, skipped, queues, topic }: Reset & { topic: string }) {
-  return (
-    <>
-      <div role="status">
-        <Facts
-          large
-          items={[
-            [t("Will be redelivered"), count(again)],
-            [t("Will be skipped"), count(skipped)],
-          ]}
-        />
-      </div>
-      <Table<Reset["queues"][number]>
-        label={t("Queues")}
-        rows={queues}
-        id={({ ring, queue }) => `${ring} ${queue}`}
-        columns={[
-          column("Queue", ({ ring, queue }) => `${ring} / ${queue}`),
-          figure("Group's offset", (queue) => queue.from ?? t("none")),
-          figure("New offset", ({ ring, queue, to }) => (
-            <a
-              href={href(["messages"], { by: "position", topic, ring, queue, offset: to })}
-              target="_blank"
-              rel="noopener"
-            >
-              {to}
-            </a>
-          )),
-          figure("Will be redelivered", (queue) => count(queue.again)),
-          figure("Will be skipped", (queue) => count(queue.skipped)),
-        ]}
-      />
     </>
   );
 }

@@ -1,13 +1,12 @@
-import { useState } from "preact/hooks";
 import type { TopicConfig } from "../api/action-types";
 import type { LiteTopic, LiteTopics } from "../api/explain-types";
 import { EVERY_MS, useApi } from "../api/hooks";
-import { Input } from "../components/controls";
+import { Search, useSettled } from "../components/controls";
 import { Card, Facts, Loaded } from "../components/layout";
-import { column, figure, PAGE_SIZE, Pager, Table } from "../components/table";
+import { CursorPager, column, cursor, figure, PAGE_SIZE, Table } from "../components/table";
 import { count, dateTime } from "../format";
 import { t } from "../i18n/text";
-import { href } from "../route";
+import { currentRoute, href } from "../route";
 
 export function useIsParent(topic: string) {
   const configs = useApi<TopicConfig[]>("topic/config", { name: topic }, EVERY_MS.surveys);
@@ -19,13 +18,11 @@ export function LiteTopicsCard({ topic }: { topic: string }) {
 }
 
 function LiteTopicList({ topic }: { topic: string }) {
-  // The first name of each page that was visited, the current one last.
-  const [starts, setStarts] = useState([""]);
-  const query = { name: topic, from: starts[starts.length - 1], limit: PAGE_SIZE };
+  const first = useSettled(currentRoute().query.lite?.trim() ?? "");
+  const query = { name: topic, from: cursor() ?? first, limit: PAGE_SIZE };
   const page = useApi<LiteTopics>("topic/lite-topics", query, EVERY_MS.surveys);
   return (
-    <Card title={t("Lite topics")}>
-      <Input label="From name" onInput={(event) => setStarts([event.currentTarget.value.trim()])} />
+    <Card title={t("Lite topics")} aside={<Search name="lite" label="From name" />}>
       <Loaded from={page}>
         {({ rows, next, ...totals }) => (
           <>
@@ -40,7 +37,11 @@ function LiteTopicList({ topic }: { topic: string }) {
               rows={rows}
               id={({ ring, name }) => `${ring} ${name}`}
               columns={[
-                column("Name", (row) => <Name topic={topic} row={row} />),
+                column("Name", ({ name }) => (
+                  <a class="breakable" href={href(["messages"], { topic, liteTopic: name })}>
+                    {name}
+                  </a>
+                )),
                 figure("Messages", ({ start, end }) => count(end - start)),
                 figure("Last send", ({ lastSendMs }) => (lastSendMs === null ? "–" : dateTime(lastSendMs))),
                 column("Groups", ({ groups }) => groups.map(({ group }) => group).join(", ") || "–"),
@@ -48,10 +49,7 @@ function LiteTopicList({ topic }: { topic: string }) {
                 figure("Lag", ({ groups }) => count(sum(groups.map(({ lag }) => lag)))),
               ]}
             />
-            <Pager
-              back={starts.length > 1 && (() => setStarts(starts.slice(0, -1)))}
-              on={next !== null && (() => setStarts([...starts, next]))}
-            />
+            <CursorPager next={next} loading={page.loading} />
           </>
         )}
       </Loaded>
@@ -60,13 +58,3 @@ function LiteTopicList({ topic }: { topic: string }) {
 }
 
 const sum = (numbers: number[]) => numbers.reduce((total, each) => total + each, 0);
-
-/** Links to the lite topic's first message in its parent. */
-function Name({ topic, row: { name, ring, parentOffset: offset } }: { topic: string; row: LiteTopic }) {
-  if (offset === null) return <span class="breakable">{name}</span>;
-  return (
-    <a class="breakable" href={href(["messages"], { by: "position", topic, ring, queue: 0, offset })}>
-      {name}
-    </a>
-  );
-}

@@ -15,11 +15,12 @@ export const Brand = () => (
 
 interface Props {
   session: Session;
+  notice: ComponentChildren;
   onSession: (session: Session) => void;
   children: ComponentChildren;
 }
 
-export function Login({ session, onSession, children }: Props) {
+export function Login({ session, notice, onSession, children }: Props) {
   const { run, error } = useAction();
   const logIn = (values: object) => run(async () => onSession((await send<Session>("POST", "session", values)).data));
   return (
@@ -30,6 +31,7 @@ export function Login({ session, onSession, children }: Props) {
         <p class="muted">
           {t("Cluster {cluster}", { cluster: session.cluster })} · {t("Served by node {node}", { node: session.node })}
         </p>
+        {notice}
         {session.proxyUser !== null && (
           <Notice tone="warn">
             {t("You are signed in as {name}, but have no user here. Ask an administrator for one.", {

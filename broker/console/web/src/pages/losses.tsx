@@ -1,4 +1,4 @@
-import { EVERY_MS, useApi, useSession } from "../api/hooks";
+import { EVERY_MS, useApi, useMay } from "../api/hooks";
 import type { Page, RecordedLoss } from "../api/types";
 import { Action, ChangeForm } from "../components/change";
 import { Card, Loaded } from "../components/layout";
@@ -22,7 +22,7 @@ const nameOf = (name: string) => (name === "*" ? t("Others") : name);
 export function LossesCard({ group }: { group?: string }) {
   const page = paging("losses");
   const losses = useApi<Page<RecordedLoss>>("losses", { group, ...page }, EVERY_MS.lists);
-  const { mayChange } = useSession();
+  const mayChange = useMay("dismiss-losses");
   const items = losses.response?.data.items ?? [];
   return items.length === 0 && !page.offset ? null : (
     <Card title={t("Lost messages")}>
@@ -54,6 +54,7 @@ function Dismiss({ loss: { group, topic }, shown }: { loss: RecordedLoss; shown:
   const alike = shown.filter((loss) => loss.group === group && loss.topic === topic);
   return (
     <Action
+      action="dismiss-losses"
       label="Dismiss"
       title={t("Dismiss the loss of {group} in {topic}", { group: nameOf(group), topic: nameOf(topic) })}
     >

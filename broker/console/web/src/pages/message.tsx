@@ -1,15 +1,16 @@
 import { Download } from "lucide-preact";
 import type { ComponentChildren as Children } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { save } from "../api/client";
-import { useApi } from "../api/hooks";
+import { EVERY_MS, useApi } from "../api/hooks";
 import type { Located, Message } from "../api/types";
 import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { column, Table } from "../components/table";
-import { bytes, hexDump, indentJson, instant, plain } from "../format";
+import { bytes, hexDump, indentJson, instant, plain, visible } from "../format";
 import { type Phrase, t } from "../i18n/text";
-import { currentRoute, href } from "../route";
-import { LetterState, OriginalTopic } from "./dead-letters";
+import { changeQuery, currentRoute, href } from "../route";
+import { LetterActions, useGroupExists } from "./dead-letter-actions";
+import { deadLetterGroup, LetterState, OriginalTopic } from "./dead-letters";
 import { MessageStory } from "./story";
 
 /** More than this would stall the browser; the download has the rest. */
@@ -18,10 +19,18 @@ const VIEWS = ["Text", "JSON", "Hex"] as const;
 
 export function MessagePage({ name: topic }: { name: string }) {
   const { ring, position } = currentRoute().query;
-  const located = useApi<Located>("message", { topic, ring, position });
+  const { group } = deadLetterGroup(topic) ?? {};
+  // Of a message only its replicas change, but a dead letter can be handled.
+  const located = useApi<Located>("message", { topic, ring, position }, group ? EVERY_MS.lists : EVERY_MS.verdicts);
+  const message = located.response?.data.message;
   return (
     <>
-      <Heading title={t("Message")} parent={["Messages", "messages"]} />
+      <Heading
+        title={t("Message")}
+        parent={group ? ["Dead letters", ["dead-letters", group]] : ["Messages", ["messages"], { topic }]}
+      >
+        {group && message && <ThisLetter group={group} letter={message} />}
+      </Heading>
       <Loaded from={located}>
         {(data) => (
           <>
@@ -31,15 +40,23 @@ export function MessagePage({ name: topic }: { name: string }) {
             </div>
             <MessageStory {...data.message} />
             <Body key={data.message.offsetId} file={data.message.offsetId} body={data.message.body} />
-            <Card title={t("Properties")}>
-              <Facts items={Object.entries(data.message.properties)} />
-            </Card>
+            <Properties {...data.message} />
           </>
         )}
       </Loaded>
     </>
   );
 }
+
+const ThisLetter = ({ group, letter }: { group: string; letter: Message }) => (
+  <LetterActions group={group} exists={useGroupExists(group)} letters={[letter]} />
+);
+
+export const Properties = ({ properties }: Message) => (
+  <Card title={t("Properties")}>
+    <Facts items={Object.entries(properties).map(([name, value]) => [visible(name), visible(value)])} />
+  </Card>
+);
 
 const deadLetterFacts = (letter: Message): [string, Children][] => [
   [t("Original topic"), <OriginalTopic key="topic" {...letter} />],
@@ -109,7 +126,8 @@ function decode(base64: string) {
 export function Body({ body, file, title = "Body" }: { body: Message["body"]; file: string; title?: Phrase }) {
   const { data, shown, views } = useMemo(() => decode(body.base64), [body.base64]);
   const readable = views.JSON === null ? "Text" : "JSON";
-  const [view, setView] = useState<(typeof VIEWS)[number]>(body.text === null ? "Hex" : readable);
+  const chosen = VIEWS.find((each) => each === currentRoute().query.view && views[each] !== null);
+  const view = chosen ?? (body.text === null ? "Hex" : readable);
   return (
     <Card
       title={t(title)}
@@ -122,7 +140,7 @@ export function Body({ body, file, title = "Body" }: { body: Message["body"]; fi
               type="button"
               aria-pressed={each === view}
               disabled={views[each] === null}
-              onClick={() => setView(each)}
+              onClick={() => changeQuery({ view: each })}
             >
               {t(each)}
             </button>

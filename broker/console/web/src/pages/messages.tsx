@@ -1,12 +1,12 @@
 import { useMemo, useState } from "preact/hooks";
 import { get, url } from "../api/client";
-import { EVERY_MS, useApi, useResource } from "../api/hooks";
-import type { Messages, Rings } from "../api/types";
-import { Form, Input, Select, TopicInput } from "../components/controls";
+import { EVERY_MS, ONCE, useResource, useRingNames } from "../api/hooks";
+import type { Messages } from "../api/types";
+import { FilterForm, Input, Select, TopicInput } from "../components/controls";
 import { Card, Empty, Heading, Loaded, Notice } from "../components/layout";
-import { MessagePages, MessageTable, TimeSpan, typedSpan } from "../components/message-list";
+import { MessagePages, MessageTable, TimeSpan, typedSpan, useMessages } from "../components/message-list";
 import { type Phrase, t } from "../i18n/text";
-import { changeQuery, currentRoute, href } from "../route";
+import { currentRoute, filterId, href, type Query } from "../route";
 import { AlsoWaiting } from "./waiting";
 
 const TAIL_ROWS = 100;
@@ -19,7 +19,7 @@ interface Way {
 }
 
 const WAYS: [Way, ...Way[]] = [
-  { by: "time", title: "By time", needs: ["topic"], takes: ["from", "to", "tag", "text", "order"] },
+  { by: "time", title: "By time", needs: ["topic"], takes: ["from", "to", "tag", "text", "liteTopic", "order"] },
   { by: "key", title: "By key", needs: ["topic", "key"], takes: ["from", "to"] },
   { by: "id", title: "By id", needs: ["id"], takes: ["topic"] },
   { by: "position", title: "By position", needs: ["topic", "ring", "queue", "offset"], takes: [] },
@@ -30,11 +30,9 @@ export function MessagesPage() {
   const { query } = currentRoute();
   const way = WAYS.find(({ by }) => by === query.by) ?? WAYS[0];
   const sought = { id: query.id, key: query.key }[way.by];
-  const [searches, setSearches] = useState(0);
-  function search(values: Record<string, string>) {
+  function parse(values: Record<string, string>) {
     const trimmed = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value.trim()]));
-    changeQuery({ ...trimmed, text: values.text, ...typedSpan(values) });
-    setSearches(searches + 1);
+    return { ...trimmed, text: values.text, ...typedSpan(values) };
   }
   return (
     <>
@@ -51,7 +49,7 @@ export function MessagesPage() {
         ))}
       </nav>
       <Card>
-        <Form key={way.by} onSubmit={search}>
+        <FilterForm parse={parse}>
           <TopicInput initial={query.topic} required={way.needs.includes("topic")} />
           {way.by === "id" && <Input label="Message id" name="id" defaultValue={query.id} required wide />}
           {way.by === "key" && <Input label="Key" name="key" defaultValue={query.key} required />}
@@ -61,32 +59,31 @@ export function MessagesPage() {
           <button type="submit" class="primary">
             {t(way.by === "tail" ? "Follow" : "Find")}
           </button>
-        </Form>
+        </FilterForm>
       </Card>
       <Card>
-        <Results key={`${searches} ${location.hash}`} {...way} />
+        <Results key={filterId(currentRoute())} {...way} />
       </Card>
-      {query.topic && sought && <AlsoWaiting key={searches} topic={query.topic} search={sought} />}
+      {query.topic && sought && <AlsoWaiting topic={query.topic} search={sought} />}
     </>
   );
 }
 
 function FilterFields() {
-  const { tag, text, order = "desc" } = currentRoute().query;
-  const [chosen, choose] = useState<string>();
+  const { tag, text, liteTopic, order = "desc" } = currentRoute().query;
   return (
     <>
       <Input label="Tag" name="tag" defaultValue={tag} />
       <Input label="Body contains" name="text" defaultValue={text} />
+      <Input label="Lite topic" name="liteTopic" defaultValue={liteTopic} />
       <Select
         label="Order"
         name="order"
-        value={chosen ?? order}
+        value={order}
         options={[
           ["desc", t("Newest first")],
           ["asc", t("Oldest first")],
         ]}
-        onChange={choose}
       />
     </>
   );
@@ -94,12 +91,12 @@ function FilterFields() {
 
 function PositionFields() {
   const { ring, queue = "0", offset = "0" } = currentRoute().query;
-  const rings = useApi<Rings>("rings").response?.data.rings ?? [];
+  const rings = useRingNames();
   return (
     <>
-      <Input label="Ring" name="ring" list="rings" defaultValue={ring ?? rings[0]?.name} required />
+      <Input label="Ring" name="ring" list="rings" defaultValue={ring ?? rings[0]} required />
       <datalist id="rings">
-        {rings.map(({ name }) => (
+        {rings.map((name) => (
           <option key={name} value={name} />
         ))}
       </datalist>
@@ -115,8 +112,14 @@ function Results({ by, needs, takes }: Way) {
     return <Empty>{t("Fill in the fields above. Viewing messages does not consume them.")}</Empty>;
   if (by === "tail") return <Tail topic={query.topic} />;
   const parameters = Object.fromEntries([...needs, ...takes].map((name) => [name, query[name]]));
+  return <Matches by={by} query={parameters} />;
+}
+
+/** A search may scan megabytes, so it runs only on request. */
+function Matches({ by, query }: { by: string; query: Query }) {
+  const found = useMessages(`messages/by-${by}`, query, ONCE);
   return (
-    <MessagePages path={`messages/by-${by}`} query={parameters} cursorAs={by === "position" ? "offset" : "cursor"}>
+    <MessagePages found={found} filtered={Boolean(query.tag || query.text || query.liteTopic)}>
       {(messages) => (
         <MessageTable
           messages={messages}
@@ -149,7 +152,7 @@ function Tail({ topic }: { topic?: string }) {
   const [paused, setPaused] = useState(false);
   const tail = useResource(
     useMemo(() => follow(topic), [topic]),
-    paused ? undefined : EVERY_MS.statistics,
+    paused ? ONCE : EVERY_MS.statistics,
   );
   return (
     <>

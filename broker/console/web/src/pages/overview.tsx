@@ -1,7 +1,7 @@
 import { Stethoscope } from "lucide-preact";
-import { useMemo } from "preact/hooks";
+import { useContext, useMemo } from "preact/hooks";
 import { get, url } from "../api/client";
-import { EVERY_MS, useResource } from "../api/hooks";
+import { EVERY_MS, RoutesContext, useResource } from "../api/hooks";
 import type { Forecast, GroupRow, Overview, Sample } from "../api/types";
 import { Findings, TONES } from "../components/findings";
 import { FirstSteps } from "../components/first-steps";
@@ -29,14 +29,17 @@ function overviewLoader() {
 
 export function OverviewPage() {
   const overview = useResource(useMemo(overviewLoader, []), EVERY_MS.statistics);
+  const mayCheck = useContext(RoutesContext).includes("GET doctor");
   return (
     <>
       <Heading title={t("Overview")}>
         {overview.response && <small>{t("As of {time}", { time: clock(overview.response.at) })}</small>}
-        <a class="button" href={href(["doctor"])}>
-          <Stethoscope />
-          {t("Check the cluster")}
-        </a>
+        {mayCheck && (
+          <a class="button" href={href(["doctor"])}>
+            <Stethoscope />
+            {t("Check the cluster")}
+          </a>
+        )}
       </Heading>
       <Loaded from={overview}>
         {(data, at) => (
@@ -111,9 +114,13 @@ function Figures(data: Overview) {
       large
       items={tiles.map(([name, text, target, tone]) => [
         t(name),
-        <a key={name} class={tone} href={target} aria-label={`${t(name)}: ${text}`}>
-          {text}
-        </a>,
+        data.ownOnly && target === href(["rings"]) ? (
+          text
+        ) : (
+          <a key={name} class={tone} href={target} aria-label={`${t(name)}: ${text}`}>
+            {text}
+          </a>
+        ),
       ])}
     />
   );

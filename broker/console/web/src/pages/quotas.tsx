@@ -1,13 +1,15 @@
+import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import type { Quota, QuotaUsage, RingQuota } from "../api/action-types";
-import { EVERY_MS, useApi, useSession } from "../api/hooks";
+import { EVERY_MS, useApi, useMay } from "../api/hooks";
 import type { Page } from "../api/types";
-import { ChangeForm, Create } from "../components/change";
+import { Basis } from "../components/basis";
+import { Action, ChangeForm, Create } from "../components/change";
 import { Input, Search, Select, useSettled } from "../components/controls";
-import { useDialog } from "../components/dialog";
-import { Card, Heading, Loaded, Notice } from "../components/layout";
+import { Buttons } from "../components/dialog";
+import { Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { column, figure, PagedTable, paging } from "../components/table";
-import { bytes, count } from "../format";
+import { bytes, count, exactBytes } from "../format";
 import { t } from "../i18n/text";
 import { currentRoute } from "../route";
 import type { Values } from "../typed";
@@ -26,11 +28,11 @@ const usage = ({ used, limit }: QuotaUsage, format: typeof count) =>
 export function QuotasPage() {
   const search = useSettled((currentRoute().query.search ?? "").trim());
   const quotas = useApi<Page<RingQuota>>("quotas", { search, ...paging() }, EVERY_MS.lists);
-  const { mayChange } = useSession();
+  const mayChange = useMay("set-quota");
   return (
     <>
       <Heading title={t("Quotas")}>
-        <Create label="Set a quota">
+        <Create action="set-quota" label="Set a quota">
           <QuotaForm />
         </Create>
       </Heading>
@@ -64,33 +66,51 @@ export function QuotasPage() {
   );
 }
 
-function QuotaActions({ row }: { row: RingQuota }) {
-  const open = useDialog();
-  const { kind, name } = row.quota;
-  const removal = (
-    <ChangeForm
-      action="delete-quota"
-      label="Delete"
-      done={t("The quota was deleted.")}
-      request={() => ({ kind, name })}
-      danger
-    >
-      <Notice tone="warn">{t("The limits of {name} are lifted in all rings.", { name })}</Notice>
-    </ChangeForm>
+function QuotaActions({ row: { ring, quota } }: { row: RingQuota }) {
+  const { kind, name } = quota;
+  // A quota that has been deleted meanwhile has no limits.
+  const current = (form: (limits: Limits) => Children) => (
+    <Basis<Page<RingQuota>> path="quotas" query={{ kind, name }} fallback={<Buttons />}>
+      {({ items }) => form(limitsOf(items.find((item) => item.ring === ring)?.quota))}
+    </Basis>
   );
   return (
     <div class="row end unwrapped">
-      <button type="button" onClick={() => open(t("Change {name}", { name }), <QuotaForm quota={row.quota} />)}>
-        {t("Change")}
-      </button>
-      <button type="button" class="danger" onClick={() => open(t("Delete the quota of {name}", { name }), removal)}>
-        {t("Delete")}
-      </button>
+      <Action action="set-quota" label="Change" title={t("Change {name}", { name })}>
+        {current((limits) => (
+          <QuotaForm quota={quota} limits={limits} />
+        ))}
+      </Action>
+      <Action action="delete-quota" label="Delete" title={t("Delete the quota of {name}", { name })} danger>
+        {current((limits) => (
+          <ChangeForm
+            action="delete-quota"
+            label="Delete"
+            done={t("The quota was deleted.")}
+            request={() => ({ kind, name })}
+            danger
+          >
+            <Notice tone="warn">{t("The limits of {name} are lifted in all rings.", { name })}</Notice>
+            <Facts items={RATES.map(({ field, label }) => [t(label), limits[field] || t("none")])} />
+          </ChangeForm>
+        ))}
+      </Action>
     </div>
   );
 }
 
-function QuotaForm({ quota }: { quota?: Quota }) {
+type Limits = Record<string, string>;
+
+/** Returns the limits of a quota as a user would type them. */
+const limitsOf = (quota?: Quota): Limits =>
+  Object.fromEntries(
+    RATES.map(({ field, format }) => {
+      const limit = quota?.[field].limit;
+      return [field, limit == null ? "" : (format === bytes ? exactBytes : String)(limit)];
+    }),
+  );
+
+function QuotaForm({ quota, limits }: { quota?: Quota; limits?: Limits }) {
   const [kind, setKind] = useState<string>(quota?.kind ?? "topic");
   const rates = RATES.filter(({ sent }) => !sent || kind !== "group");
   // A form that starts empty does not show the limits that exist, so it lifts none of them.
@@ -115,7 +135,7 @@ function QuotaForm({ quota }: { quota?: Quota }) {
       </div>
       <div class="fields">
         {rates.map(({ field, label }) => (
-          <Input key={field} label={label} name={field} defaultValue={String(quota?.[field].limit ?? "")} />
+          <Input key={field} label={label} name={field} defaultValue={limits?.[field]} />
         ))}
       </div>
       <small>{t("Each limit is per second, and is set in all rings. Bytes may have a unit, as in 10MiB.")}</small>

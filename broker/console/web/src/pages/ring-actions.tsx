@@ -92,6 +92,7 @@ export function RollingRestart({ nodes }: { nodes: string[] }) {
       </div>
       <Input
         label="Seconds for clients to learn of a new leader"
+        name="settleSeconds"
         value={settle}
         onInput={(event) => setSettle(event.currentTarget.value)}
       />

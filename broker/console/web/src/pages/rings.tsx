@@ -34,7 +34,7 @@ export function RingsPage({ name }: { name?: string }) {
   const nodes = rings.response?.data.nodes.map((node) => node.id);
   return (
     <>
-      <Heading title={name ?? t("Rings")} parent={name ? ["Rings", "rings"] : undefined}>
+      <Heading title={name ?? t("Rings")} parent={name ? ["Rings", ["rings"]] : undefined}>
         {rings.response && <small>{t("As of {time}", { time: clock(rings.response.at) })}</small>}
         {mayOperate && nodes && (
           <button type="button" onClick={() => open(t("Rolling restart"), <RollingRestart nodes={nodes} />)}>

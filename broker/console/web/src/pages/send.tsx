@@ -1,7 +1,8 @@
-import { useState } from "preact/hooks";
+import type { ComponentChildren as Children } from "preact";
+import { useRef, useState } from "preact/hooks";
 import type { Sent } from "../api/action-types";
-import { send } from "../api/client";
-import { CHANGED, useAction } from "../api/hooks";
+import { useAction } from "../api/hooks";
+import { usePost } from "../components/basis";
 import { Check, TextArea } from "../components/change";
 import { Form, Input } from "../components/controls";
 import { Buttons } from "../components/dialog";
@@ -9,14 +10,16 @@ import { Notice, Problem } from "../components/layout";
 import { dateTime } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
-import { pairs, type Values } from "../typed";
+import { pairs, randomHex, type Values, words } from "../typed";
 import { useIsParent } from "./lite-topics";
 
-/** The send form. It keeps its values after a send. */
+/** The send form. It keeps its values after a send, and the server stores the same values again only under a new request id. */
 export function SendMessage({ topic }: { topic: string }) {
   const { run, running, result, error } = useAction<Sent>();
   const [unreadable, setUnreadable] = useState(false);
   const isParent = useIsParent(topic);
+  const post = usePost();
+  const requestId = useRef(randomHex());
   function submit(values: Values) {
     const properties = pairs(values.properties);
     setUnreadable(!properties);
@@ -27,20 +30,20 @@ export function SendMessage({ topic }: { topic: string }) {
       body,
       encoding: base64 ? "base64" : "text",
       tag: tag?.trim(),
-      keys: keys.split(/\s+/).filter(Boolean),
+      keys: words(keys),
       properties,
       liteTopic,
       delaySeconds,
       queue,
+      requestId: requestId.current,
     };
-    run(async () => {
-      const { data } = await send<Sent>("POST", "actions/send", request);
-      dispatchEvent(new Event(CHANGED));
-      return data;
-    });
+    run(() => post<Sent>("send", request));
+  }
+  function renew() {
+    requestId.current = randomHex();
   }
   return (
-    <Form class="stack" onSubmit={submit}>
+    <Form class="stack" onSubmit={submit} onInput={renew}>
       <TextArea label="Body" name="body" rows={5} required />
       <Check name="base64" label={t("The body is written in Base64")} />
       <div class="fields even">
@@ -56,7 +59,13 @@ export function SendMessage({ topic }: { topic: string }) {
           {t("Write each property as name=value, and each name once.")}
         </Notice>
       )}
-      {result && !running && !error && !unreadable && <Stored topic={topic} {...result} />}
+      {result && !running && !error && !unreadable && (
+        <Stored topic={topic} {...result}>
+          <button type="submit" onClick={renew}>
+            {t("Send it again")}
+          </button>
+        </Stored>
+      )}
       <Problem error={!unreadable && error} />
       <Buttons>
         <button type="submit" class="primary" aria-disabled={running}>
@@ -67,15 +76,32 @@ export function SendMessage({ topic }: { topic: string }) {
   );
 }
 
-function Stored({ topic, ring, position, queue, offset, dueAt }: Sent & { topic: string }) {
+function Stored({
+  topic,
+  ring,
+  position,
+  id,
+  queue,
+  offset,
+  dueAt,
+  children,
+}: Sent & { topic: string; children: Children }) {
   return (
     <Notice tone="good" role="alert">
       {dueAt === null
         ? t("Stored in {ring}, queue {queue}, at offset {offset}.", { ring, queue, offset })
         : t("Stored in {ring}, for delivery at {time}.", { ring, time: dateTime(dueAt) })}{" "}
-      <a href={href([dueAt === null ? "messages" : "timers", topic], { ring, position, dueAt })}>
+      <a
+        href={href([dueAt === null ? "messages" : "timers", topic], {
+          ring,
+          position,
+          dueAt,
+          id: dueAt !== null && id,
+        })}
+      >
         {t("Open the message")}
-      </a>
+      </a>{" "}
+      {children}
     </Notice>
   );
 }

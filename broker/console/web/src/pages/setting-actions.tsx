@@ -1,9 +1,12 @@
-import type { Setting } from "../api/types";
+import type { Setting, Settings } from "../api/types";
 import { DroppedBacklogs } from "../components/backlogs";
+import { Basis } from "../components/basis";
 import { Action, ChangeForm, Check } from "../components/change";
 import { Input } from "../components/controls";
+import { Buttons } from "../components/dialog";
 import { Notice } from "../components/layout";
-import { type Phrase, t } from "../i18n/text";
+import { period } from "../format";
+import { meaningOf, type Phrase, t } from "../i18n/text";
 
 const MESSAGE_LIMITS = ["fileReservedTime", "maxLogBytes", "defaultTopicRetention"];
 
@@ -16,47 +19,55 @@ const WARNINGS: Record<string, Phrase> = {
 
 interface Props {
   setting: Setting;
-  meaning: string;
+
   ring: string;
   rings: string[];
 }
 
 /** The button of a setting that can be changed while a ring runs. */
-export function ChangeSetting({ setting: { key, live, values }, meaning, ring, rings }: Props) {
-  const warning = WARNINGS[key];
+export function ChangeSetting({ setting: { key, live }, ring }: Omit<Props, "rings">) {
   return live ? (
-    <Action label="Change" title={t("Change {name}", { name: key })}>
-      <ChangeForm
-        action="change-setting"
-        label="Save"
-        done={t("The setting was changed.")}
-        request={({ value, everywhere }) => ({ key, value: value?.trim(), rings: everywhere ? undefined : [ring] })}
-        warning={({ value = "" }) =>
-          /(Sec|Time|Retention)$/.test(key) && /^\d+\s*M$/.test(value.trim()) && t("M counts minutes, not months.")
-        }
-        preview={(typed) =>
-          MESSAGE_LIMITS.includes(key) &&
-          "value" in typed && (
-            <DroppedBacklogs
-              of="ring"
-              query={{ key, value: typed.value?.trim(), ...(!typed.everywhere && { ring }) }}
-            />
-          )
-        }
-        danger={Boolean(warning)}
-      >
-        <p lang="en">{meaning}</p>
-        <Input label="Value" name="value" defaultValue={values.find(({ value }) => value !== null)?.value ?? ""} />
-        <small>
-          {t(
-            "The change applies immediately, survives restarts and overrides the nodes' files. Save an empty value to revert to the files.",
-          )}
-        </small>
-        {rings.length > 1 && (
-          <Check name="everywhere" label={t("In all rings, not only in {ring}", { ring })} checked />
-        )}
-        {warning && <Notice tone="warn">{t(warning)}</Notice>}
-      </ChangeForm>
+    <Action action="change-setting" label="Change" title={t("Change {name}", { name: key })}>
+      <Basis<Settings> path="settings" query={{ ring, key }} fallback={<Buttons />}>
+        {({ rings, settings: [setting] }) => setting && <SettingForm setting={setting} ring={ring} rings={rings} />}
+      </Basis>
     </Action>
   ) : null;
+}
+
+function SettingForm({ setting, ring, rings }: Props) {
+  const { key, values } = setting;
+  const warning = WARNINGS[key];
+  return (
+    <ChangeForm
+      action="change-setting"
+      label="Save"
+      done={t("The setting was changed.")}
+      request={({ value, everywhere }) => ({ key, value: value?.trim(), rings: everywhere ? undefined : [ring] })}
+      warnings={({ value = "" }) => [
+        /(Sec|Time|Retention)$/.test(key) && /^\d+\s*M$/.test(value.trim()) && t("M counts minutes, not months."),
+      ]}
+      preview={(typed) =>
+        MESSAGE_LIMITS.includes(key) &&
+        "value" in typed && (
+          <DroppedBacklogs of="ring" query={{ key, value: typed.value?.trim(), ...(!typed.everywhere && { ring }) }} />
+        )
+      }
+      danger={Boolean(warning)}
+    >
+      <p>{meaningOf(setting)}</p>
+      <Input
+        label="Value"
+        name="value"
+        defaultValue={period(values.find(({ value }) => value !== null)?.value) ?? ""}
+      />
+      <small>
+        {t(
+          "The change applies immediately, survives restarts and overrides the nodes' files. Save an empty value to revert to the files.",
+        )}
+      </small>
+      {rings.length > 1 && <Check name="everywhere" label={t("In all rings, not only in {ring}", { ring })} checked />}
+      {warning && <Notice tone="warn">{t(warning)}</Notice>}
+    </ChangeForm>
+  );
 }

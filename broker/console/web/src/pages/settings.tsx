@@ -1,10 +1,11 @@
-import { useApi, useSession } from "../api/hooks";
+import { EVERY_MS, useApi, useMay } from "../api/hooks";
 import type { Setting, Settings } from "../api/types";
 import { Filter, Search, Select } from "../components/controls";
 import { Badge, Card, Heading, Loaded, Notice } from "../components/layout";
 import { drifts, SettingGroups } from "../components/setting-groups";
 import { column, figure, Table } from "../components/table";
-import { named, type Phrase, t } from "../i18n/text";
+import { period } from "../format";
+import { meaningOf, named, type Phrase, t } from "../i18n/text";
 import { changeQuery, currentRoute } from "../route";
 import { ChangeSetting } from "./setting-actions";
 
@@ -16,13 +17,10 @@ const SOURCES: Record<string, Phrase> = {
   ring: "Changed at runtime",
 };
 
-/** The descriptions are those of the manual, in Markdown. */
-const withoutLinks = (meaning: string) => meaning.replace(/\[([^\]]+)\]\([^)]*\)/g, "$1").replaceAll("`", "");
-
 export function SettingsPage() {
   const { ring, search = "", differing, changed, live } = currentRoute().query;
-  const { mayChange } = useSession();
-  const loaded = useApi<Settings>("settings", { ring });
+  const mayChange = useMay("change-setting");
+  const loaded = useApi<Settings>("settings", { ring }, EVERY_MS.surveys);
   const wanted = ({ key, differs, values, live: isLive }: Setting) =>
     (!live || isLive) &&
     key.toLowerCase().includes(search.trim().toLowerCase()) &&
@@ -74,22 +72,13 @@ export function SettingsPage() {
                       column("Setting", (setting) => (
                         <>
                           {setting.key} {drifts(setting) && <Badge tone="warn">{t("Differs")}</Badge>}
-                          <small lang="en">{withoutLinks(setting.meaning)}</small>
+                          <small>{meaningOf(setting)}</small>
                         </>
                       )),
                       column("Effective value", (setting) => <Values values={setting.values} />),
                       column("Default", ({ defaultValue }) => <code>{defaultValue || "–"}</code>),
                       ...(mayChange
-                        ? [
-                            figure<Setting>("At runtime", (setting) => (
-                              <ChangeSetting
-                                setting={setting}
-                                meaning={withoutLinks(setting.meaning)}
-                                ring={ring}
-                                rings={rings}
-                              />
-                            )),
-                          ]
+                        ? [figure<Setting>("At runtime", (setting) => <ChangeSetting setting={setting} ring={ring} />)]
                         : []),
                     ]}
                   />
@@ -109,7 +98,7 @@ function Values({ values }: Pick<Setting, "values">) {
   return (agree ? values.slice(0, 1) : values).map(({ node, value, source }) => (
     <p key={node}>
       {!agree && <span class="muted">{node}: </span>}
-      {source !== null && <code>{value || "–"} </code>}
+      {source !== null && <code>{period(value) || "–"} </code>}
       <Badge tone={source === null || source === "default" ? "neutral" : "info"}>{named(SOURCES, source)}</Badge>
     </p>
   ));

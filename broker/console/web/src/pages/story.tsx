@@ -1,6 +1,6 @@
 import { hasStatus } from "../api/client";
 import type { Basis, GroupState, Story } from "../api/explain-types";
-import { EVERY_MS, useExplanation } from "../api/hooks";
+import { EVERY_MS, ONCE, useExplanation } from "../api/hooks";
 import type { Message } from "../api/types";
 import { Unreachable } from "../components/diagnosis";
 import { Badge, Card, Loaded, type Tone } from "../components/layout";
@@ -57,7 +57,7 @@ const isQueued = ({ events }: Story) => events.some(({ text }) => text.code === 
 
 /** The story of a timed message or an open transaction. It is loaded once, because the rings have to search for it. */
 export function PendingStory({ topic, ring, id }: { topic: string; ring: string; id: string }) {
-  const stories = useExplanation<Story[]>("message/pending-stories", { topic, search: id }).response?.data;
+  const stories = useExplanation<Story[]>("message/pending-stories", { topic, search: id }, ONCE).response?.data;
   const story = stories?.find((each) => each.id === id && each.ring === ring);
   return story ? (
     <Card title={t("Story")}>

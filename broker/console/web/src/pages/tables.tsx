@@ -1,15 +1,16 @@
 import type { ComponentChildren as Children } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { get, url } from "../api/client";
 import { EVERY_MS, useApi, useResource } from "../api/hooks";
 import type { Entry, Range, TableSummary, WatchEvent, WatchEvents } from "../api/table-types";
-import { useSettled } from "../components/controls";
+import { Search, useSettled } from "../components/controls";
 import { Badge, Card, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { BodyPreview } from "../components/message-list";
-import { column, figure, PAGE_SIZE, Pager, Table } from "../components/table";
-import { bytes, count, dateTime, instant } from "../format";
+import { CursorPager, column, cursor, figure, PAGE_SIZE, Table } from "../components/table";
+import { bytes, count, dateTime, instant, visible } from "../format";
 import { t } from "../i18n/text";
-import { changeQuery, currentRoute, href, type Query } from "../route";
+import { lastAddress } from "../place";
+import { currentRoute, href, type Query } from "../route";
 import { Body } from "./message";
 import { CreateTable, KeyActions, TableActions } from "./table-actions";
 
@@ -18,18 +19,14 @@ const SHOWN_CHANGES = 50;
 /** This is shorter than the page's request timeout. */
 const WAIT_SECONDS = 4;
 
-/** Paginates a list whose cursor is a name. Give it a key that changes with the query. */
+/** Paginates a list whose cursor is a name.  */
 function Pages<T>({ path, query, children }: { path: string; query?: Query; children: (items: T[]) => Children }) {
-  const [trail, setTrail] = useState<string[]>([]);
-  const page = useApi<Range<T>>(path, { ...query, after: trail.at(-1), limit: PAGE_SIZE }, EVERY_MS.lists);
-  const next = page.response?.data.next ?? null;
+  const page = useApi<Range<T>>(path, { ...query, after: cursor(), limit: PAGE_SIZE }, EVERY_MS.lists);
+
   return (
     <>
       <Loaded from={page}>{({ items }) => children(items)}</Loaded>
-      <Pager
-        back={trail.length > 0 && (() => setTrail(trail.slice(0, -1)))}
-        on={next !== null && (() => page.loading || setTrail([...trail, next]))}
-      />
+      <CursorPager next={page.response?.data.next} loading={page.loading} />
     </>
   );
 }
@@ -70,21 +67,11 @@ export function TablePage({ name }: { name: string }) {
 
 function Contents({ table }: { table: string }) {
   const summary = useApi<TableSummary>("table", { name: table }, EVERY_MS.lists);
-  const typed = currentRoute().query.prefix ?? "";
-  const prefix = useSettled(typed);
-  const search = (
-    <input
-      type="search"
-      aria-label={t("Keys that begin with")}
-      placeholder={t("Keys that begin with")}
-      value={typed}
-      onInput={(event) => changeQuery({ prefix: event.currentTarget.value })}
-    />
-  );
+  const prefix = useSettled(currentRoute().query.prefix ?? "");
   return (
     <>
-      <Heading title={table} parent={["Tables", "tables"]}>
-        <TableActions table={table} keys={summary.response?.data.keys} />
+      <Heading title={table} parent={["Tables", ["tables"]]} subject={summary}>
+        <TableActions table={table} />
       </Heading>
       <Loaded from={summary}>
         {(its) => (
@@ -98,7 +85,7 @@ function Contents({ table }: { table: string }) {
                 [t("Latest version"), its.revision],
               ]}
             />
-            <Card title={t("Keys and values")} aside={search}>
+            <Card title={t("Keys and values")} aside={<Search name="prefix" label="Keys that begin with" />}>
               <Keys key={prefix} table={table} prefix={prefix} />
             </Card>
             <Card title={t("Live changes")}>
@@ -113,7 +100,7 @@ function Contents({ table }: { table: string }) {
 
 const KeyLink = ({ table, name }: { table: string; name: string }) => (
   <a class="clipped" href={href(["tables", table], { key: name })}>
-    {name.trim() ? name : JSON.stringify(name)}
+    {visible(name)}
   </a>
 );
 
@@ -204,11 +191,11 @@ function KeyPage({ table, name }: { table: string; name: string }) {
   const entry = useApi<Entry>("table/key", { table, key: name }, EVERY_MS.lists);
   return (
     <>
-      <Heading title={table} parent={["Tables", "tables"]}>
-        <a class="button" href={href(["tables", table])}>
+      <Heading title={table} parent={["Tables", ["tables"]]}>
+        <a class="button" href={lastAddress(["tables", table])}>
           {t("All keys")}
         </a>
-        <KeyActions table={table} read={entry.response} />
+        {entry.response && <KeyActions table={table} entry={entry.response.data} />}
       </Heading>
       <Loaded from={entry}>
         {({ key, version, writtenAt, expiresAt, value }) => (
@@ -216,7 +203,7 @@ function KeyPage({ table, name }: { table: string; name: string }) {
             <Card>
               <Facts
                 items={[
-                  [t("Key"), key],
+                  [t("Key"), visible(key)],
                   [t("Version"), version],
                   [t("Written"), instant(writtenAt)],
                   [t("Expires"), expiresAt === null ? t("never") : instant(expiresAt)],

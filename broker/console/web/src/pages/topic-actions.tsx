@@ -1,13 +1,24 @@
 import { useState } from "preact/hooks";
 import type { TopicConfig } from "../api/action-types";
-import { useApi } from "../api/hooks";
-import type { Rings, TopicRow } from "../api/types";
+import { useRingNames } from "../api/hooks";
+import type { TopicDetails } from "../api/types";
 import { DroppedBacklogs } from "../components/backlogs";
-import { Action, type Before, ChangeForm, Check, ConfigCard, Create, WithConfig, yesNo } from "../components/change";
+import { Basis } from "../components/basis";
+import {
+  Action,
+  type Before,
+  ChangeForm,
+  Check,
+  ConfigCard,
+  Create,
+  OneRing,
+  WithConfig,
+  yesNo,
+} from "../components/change";
 import { Input, Select } from "../components/controls";
 import { Notice } from "../components/layout";
 import { column } from "../components/table";
-import { count } from "../format";
+import { count, exactBytes, period } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
 import type { Values } from "../typed";
@@ -21,26 +32,24 @@ const WHEN_FULL = "ringmq.whenFull";
 
 const dropsOldest = ({ attributes }: TopicConfig) => attributes[WHEN_FULL] === "drop-oldest";
 
-/** Returns the size limit in the largest unit that keeps it exact. */
-function sizeLimitOf({ attributes }: TopicConfig) {
-  const limit = Number(attributes[SIZE_LIMIT]);
-  if (!limit) return "";
-  if (limit % 2 ** 30 === 0) return `${limit / 2 ** 30}GiB`;
-  return limit % 2 ** 20 === 0 ? `${limit / 2 ** 20}MiB` : String(limit);
-}
+const sizeLimitOf = ({ attributes }: TopicConfig) =>
+  attributes[SIZE_LIMIT] ? exactBytes(Number(attributes[SIZE_LIMIT])) : "";
+const retentionOf = ({ attributes }: TopicConfig) => period(attributes[RETENTION]);
 
-const Retention = ({ period }: { period?: string }) => (
-  <Input label="Retention, such as 30d" name="retention" defaultValue={period} placeholder={t("That of the ring")} />
+const Retention = ({ own }: { own?: string }) => (
+  <Input label="Retention, such as 30d" name="retention" defaultValue={own} placeholder={t("That of the ring")} />
 );
 
 export const CreateTopic = () => (
-  <Create label="Create a topic">
+  <Create action="create-topic" label="Create a topic">
     <NewTopic />
   </Create>
 );
 
 function NewTopic() {
-  const rings = useApi<Rings>("rings").response?.data.rings.map(({ name }) => name) ?? [];
+  const rings = useRingNames();
+  const [lite, setLite] = useState(false);
+  const chosen = (values: Values) => rings.filter((ring) => values[RING + ring] || values.ring === ring);
   return (
     <ChangeForm
       action="create-topic"
@@ -51,23 +60,38 @@ function NewTopic() {
         queues: values.queues,
         deduplication: values.deduplication ? true : undefined,
         retention: values.retention?.trim() || undefined,
-        rings: rings.length > 1 ? rings.filter((ring) => values[RING + ring]) : undefined,
+        rings: rings.length > 1 ? chosen(values) : undefined,
+        lite,
+        liteExpirationMinutes: values.liteExpirationMinutes?.trim(),
       })}
       leadsTo={({ name = "" }) => href(["topics", name.trim()])}
     >
       <div class="fields">
         <Input label="Name" name="name" required wide />
-        <Input label="Queues in each ring" name="queues" defaultValue={8} {...QUEUES} />
+        {lite ? (
+          <Input
+            key="expiration"
+            label="Minutes until an idle lite topic is deleted"
+            name="liteExpirationMinutes"
+            placeholder={t("never")}
+          />
+        ) : (
+          <Input label="Queues in each ring" name="queues" defaultValue={8} {...QUEUES} />
+        )}
         <Retention />
       </div>
       <small>
         {t(
-          "The number of queues limits how many consumers of a group work in parallel. Simple and gRPC consumers share queues.",
+          lite
+            ? "A parent has one queue in one ring. An expired lite topic is deleted even if it is unread."
+            : "The number of queues limits how many consumers of a group work in parallel. Simple and gRPC consumers share queues.",
         )}
       </small>
       <Check name="deduplication" label={t("Store a repeated send only once")} />
-      {rings.length > 1 && (
-        <fieldset class="row">
+      <Check name="lite" label={t("A parent of lite topics")} onChange={setLite} />
+      {lite && <OneRing rings={rings} />}
+      {!lite && rings.length > 1 && (
+        <fieldset class="row" name="rings">
           <legend>{t("Rings")}</legend>
           {rings.map((ring) => (
             <Check key={ring} name={RING + ring} label={ring} checked />
@@ -78,22 +102,22 @@ function NewTopic() {
   );
 }
 
-export function TopicActions({ name, topic }: { name: string; topic?: TopicRow }) {
+export function TopicActions({ name }: { name: string }) {
   return (
     <>
-      <Action label="Send a message" title={t("Send a message to {name}", { name })}>
+      <Action action="send" label="Send a message" title={t("Send a message to {name}", { name })}>
         <SendMessage topic={name} />
       </Action>
-      <Action label="Change" title={t("Change {name}", { name })}>
+      <Action action="change-topic" label="Change" title={t("Change {name}", { name })}>
         <WithConfig<TopicConfig> path="topic/config" query={{ name }}>
           {(before) => <ChangeTopic name={name} {...before} />}
         </WithConfig>
       </Action>
-      <Action label="Purge" title={t("Purge {name}", { name })} danger>
+      <Action action="purge-topic" label="Purge" title={t("Purge {name}", { name })} danger>
         <PurgeTopic name={name} />
       </Action>
-      <Action label="Delete" title={t("Delete {name}", { name })} danger>
-        <DeleteTopic name={name} topic={topic} />
+      <Action action="delete-topic" label="Delete" title={t("Delete {name}", { name })} danger>
+        <DeleteTopic name={name} />
       </Action>
     </>
   );
@@ -109,8 +133,8 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
     deduplication: Boolean(values.deduplication),
   });
   function retention(values: Values) {
-    const period = values.retention?.trim() ?? "";
-    return period === (config.attributes[RETENTION] ?? "") ? undefined : period || "default";
+    const own = values.retention?.trim() ?? "";
+    return own === (retentionOf(config) ?? "") ? undefined : own || "default";
   }
   function sizeLimit(values: Values) {
     const size = values.sizeLimit?.trim() ?? "";
@@ -128,29 +152,23 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
     };
     return Object.keys(query).length > 0 && <DroppedBacklogs of="topic" query={{ name, ...query }} />;
   }
-  function warning(values: Values) {
-    if (!values.readQueues || !values.writeQueues) return false;
-    if (retention(values) && retention(values) !== "default")
-      return t("Messages that are older than the new retention are removed at once.");
-    if (sizeLimit(values)?.dropOldest)
-      return t("At its size limit, the topic deletes messages that groups still need.");
+  function warnings(values: Values) {
     const { readQueues, writeQueues } = typed(values);
+    if (!readQueues || !writeQueues) return [];
     const sent = changes(values, { readQueues, writeQueues });
     const rings = [config, ...others];
-    const notes: string[] = [];
-    if (readQueues < writeQueues || ("readQueues" in sent && rings.some((ring) => readQueues < ring.readQueues)))
-      notes.push(
+    return [
+      sizeLimit(values)?.dropOldest && t("At its size limit, the topic deletes messages that groups still need."),
+      (readQueues < writeQueues || ("readQueues" in sent && rings.some((ring) => readQueues < ring.readQueues))) &&
         t("Consumers get no messages from queue {n} and above. Stop writing to those first, and let them drain.", {
           n: readQueues,
         }),
-      );
-    if ("writeQueues" in sent && rings.some((ring) => ring.writeQueues !== writeQueues))
-      notes.push(
-        order === "ignore"
+      "writeQueues" in sent &&
+        rings.some((ring) => ring.writeQueues !== writeQueues) &&
+        (order === "ignore"
           ? t("Ordering keys move to other queues, so new messages may overtake waiting ones.")
-          : t("An ordered topic refuses sends for about 35 s, and until its groups have caught up."),
-      );
-    return notes.length > 0 && notes.join(" ");
+          : t("An ordered topic refuses sends for about 35 s, and until its groups have caught up.")),
+    ];
   }
   return (
     <ChangeForm
@@ -164,7 +182,7 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
         ...changes(values, typed(values)),
         order,
       })}
-      warning={warning}
+      warnings={warnings}
       preview={preview}
     >
       <div class="fields">
@@ -180,7 +198,7 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
           ]}
           onChange={setOrder}
         />
-        <Retention period={config.attributes[RETENTION]} />
+        <Retention own={retentionOf(config)} />
         <Input
           label="Size limit in each ring, such as 10GiB"
           name="sizeLimit"
@@ -201,6 +219,16 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
   );
 }
 
+const StoredMessages = ({ name }: { name: string }) => (
+  <Basis<TopicDetails> path="topic" query={{ name, limit: 1 }} counts>
+    {({ topic }) => (
+      <p>
+        {t("Messages: {messages}. Groups: {groups}.", { messages: count(topic.messages), groups: count(topic.groups) })}
+      </p>
+    )}
+  </Basis>
+);
+
 const PurgeTopic = ({ name }: { name: string }) => (
   <ChangeForm
     action="purge-topic"
@@ -215,11 +243,12 @@ const PurgeTopic = ({ name }: { name: string }) => (
       {t(
         "Every ring deletes the topic's messages. Its settings, groups, retries and timed messages stay. This cannot be undone.",
       )}
+      <StoredMessages name={name} />
     </Notice>
   </ChangeForm>
 );
 
-function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
+function DeleteTopic({ name }: { name: string }) {
   return (
     <ChangeForm
       action="delete-topic"
@@ -237,12 +266,7 @@ function DeleteTopic({ name, topic }: { name: string; topic?: TopicRow }) {
             "Every ring deletes the topic with its messages, its timed messages and the offsets of all groups. This cannot be undone.",
           )}
         </p>
-        <p>
-          {t("Messages: {messages}. Groups: {groups}.", {
-            messages: count(topic?.messages),
-            groups: count(topic?.groups),
-          })}
-        </p>
+        <StoredMessages name={name} />
       </Notice>
     </ChangeForm>
   );
@@ -264,7 +288,7 @@ export const TopicSettings = ({ name, ringRetention }: { name: string; ringReten
       column("Producers may send", (config) => yesNo(config.writable)),
       column("Consumers may receive", (config) => yesNo(config.readable)),
       column("Deduplication", (config) => yesNo(config.deduplication)),
-      column("Retention", (config) => config.attributes[RETENTION] ?? ringRetention ?? t("That of the ring")),
+      column("Retention", (config) => retentionOf(config) ?? ringRetention ?? t("That of the ring")),
       column("Size limit", (config) => {
         const size = sizeLimitOf(config);
         return size

@@ -1,12 +1,13 @@
 import { EVERY_MS, useApi } from "../api/hooks";
 import type { TopicDetails, TopicQueue, TopicRow } from "../api/types";
+import { isForbidden } from "../components/change";
 import { Filter } from "../components/controls";
 import { FirstSteps } from "../components/first-steps";
 import { LiveHistory } from "../components/history";
 import { Card, Facts, Heading, Loaded } from "../components/layout";
 import { Listing } from "../components/listing";
 import { column, figure, PagedTable, paging } from "../components/table";
-import { bytes, count, dateTime, rate } from "../format";
+import { bytes, count, dateTime, period, rate } from "../format";
 import { named, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 import { GroupList } from "./groups";
@@ -16,13 +17,13 @@ import { SendersCard } from "./senders";
 import { CreateTopic, TopicActions, TopicSettings } from "./topic-actions";
 
 function retention(topic: TopicRow) {
-  const period = named(
-    { compacted: "Compacted", mixed: "Differs by ring", default: "That of the ring" },
-    topic.effectiveRetention ?? topic.retention,
+  const kept = named(
+    { forever: "forever", compacted: "Compacted", mixed: "Differs by ring", default: "That of the ring" },
+    period(topic.effectiveRetention ?? topic.retention),
   );
   return topic.longerIfNeeded && topic.effectiveRetention !== "mixed"
-    ? t("{period}, longer if needed", { period })
-    : period;
+    ? t("{period}, longer if needed", { period: kept })
+    : kept;
 }
 
 export function TopicsPage() {
@@ -61,14 +62,18 @@ export function TopicPage({ name }: { name: string }) {
   const details = useApi<TopicDetails>("topic", { name, ...paging("queues") }, EVERY_MS.lists);
   return (
     <>
-      <Heading title={name} parent={["Topics", "topics"]}>
-        <a class="button" href={href(["messages"], { topic: name })}>
-          {t("Find messages")}
-        </a>
-        <a class="button" href={href(["messages"], { by: "tail", topic: name })}>
-          {t("Live tail")}
-        </a>
-        <TopicActions name={name} topic={details.response?.data.topic} />
+      <Heading title={name} parent={["Topics", ["topics"]]} subject={details}>
+        {!isForbidden(details.error) && (
+          <>
+            <a class="button" href={href(["messages"], { topic: name })}>
+              {t("Find messages")}
+            </a>
+            <a class="button" href={href(["messages"], { by: "tail", topic: name })}>
+              {t("Live tail")}
+            </a>
+          </>
+        )}
+        <TopicActions name={name} />
       </Heading>
       <Loaded from={details}>
         {({ topic, queues }, at) => (

@@ -1,23 +1,22 @@
+import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
-import type { Policy, User } from "../api/action-types";
+import type { Policy, User, UserDetails } from "../api/action-types";
 import { useSession } from "../api/hooks";
-import { Action, ChangeForm, Check, Create } from "../components/change";
+import { Basis } from "../components/basis";
+import { Action, ChangeForm, Check, Create, yesNo } from "../components/change";
 import { Input, Select } from "../components/controls";
-import { useDialog } from "../components/dialog";
-import { Notice } from "../components/layout";
+import { Buttons } from "../components/dialog";
+import { Facts, Notice } from "../components/layout";
+import { count } from "../format";
 import { t } from "../i18n/text";
 import { href } from "../route";
-import { edited, type Values, words } from "../typed";
+import { canonicalResource, edited, randomHex, type Values, words } from "../typed";
 
 const ACTIONS = ["Pub", "Sub", "Get", "List", "Create", "Update", "Delete", "All"];
-const SECRET_BYTES = 16;
-
-const newSecret = () =>
-  [...crypto.getRandomValues(new Uint8Array(SECRET_BYTES))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 
 /** Shows a secret in clear text so that it can be copied. It is never shown again once it is saved. */
 function Secret({ required }: { required?: boolean }) {
-  const [secret, setSecret] = useState(required ? newSecret : "");
+  const [secret, setSecret] = useState(required ? randomHex : "");
   return (
     <>
       <div class="fields">
@@ -31,7 +30,7 @@ function Secret({ required }: { required?: boolean }) {
           required={required}
           wide
         />
-        <button type="button" onClick={() => setSecret(newSecret())}>
+        <button type="button" onClick={() => setSecret(randomHex())}>
           {t("Generate")}
         </button>
       </div>
@@ -41,7 +40,7 @@ function Secret({ required }: { required?: boolean }) {
 }
 
 export const CreateUser = () => (
-  <Create label="Create a user">
+  <Create action="create-user" label="Create a user">
     <ChangeForm
       action="create-user"
       label="Create"
@@ -56,26 +55,45 @@ export const CreateUser = () => (
   </Create>
 );
 
-export function UserActions({ name, user }: { name: string; user?: User }) {
+/** Builds a dialog from the user and its rights as they are now. */
+const withUser = (name: string, form: (details: UserDetails) => Children) => (
+  <Basis<UserDetails> path="user" query={{ name }} fallback={<Buttons />}>
+    {form}
+  </Basis>
+);
+
+export function UserActions({ name }: { name: string }) {
   return (
     <>
-      <Action label="Change" title={t("Change {name}", { name })} disabled={!user}>
-        {user && <ChangeUser {...user} />}
+      <Action action="change-user" label="Change" title={t("Change {name}", { name })}>
+        {withUser(name, ({ user }) => (
+          <ChangeUser {...user} />
+        ))}
       </Action>
-      <Action label="Delete" title={t("Delete {name}", { name })} disabled={!user} danger>
-        <ChangeForm
-          action="delete-user"
-          label="Delete"
-          done={t("The user was deleted.")}
-          request={() => ({ name })}
-          leadsTo={() => href(["users"])}
-          confirm={name}
-          danger
-        >
-          <Notice tone="bad">
-            {t("The user and its rights are deleted, and its clients are refused immediately. This cannot be undone.")}
-          </Notice>
-        </ChangeForm>
+      <Action action="delete-user" label="Delete" title={t("Delete {name}", { name })} danger>
+        {withUser(name, ({ user, policies }) => (
+          <ChangeForm
+            action="delete-user"
+            label="Delete"
+            done={t("The user was deleted.")}
+            request={() => ({ name })}
+            leadsTo={() => href(["users"])}
+            confirm={name}
+            danger
+          >
+            <Notice tone="bad">
+              {t(
+                "The user and its rights are deleted, and its clients are refused immediately. This cannot be undone.",
+              )}
+            </Notice>
+            <Facts
+              items={[
+                [t("Super user"), yesNo(user.superUser)],
+                [t("Rights"), count(policies.length)],
+              ]}
+            />
+          </ChangeForm>
+        ))}
       </Action>
     </>
   );
@@ -109,52 +127,61 @@ function ChangeUser(user: User) {
   );
 }
 
-export const AddPolicy = ({ user, existing }: { user: string; existing: Policy[] }) => (
-  <Action label="Add a right" title={t("Add a right")}>
-    <PolicyForm user={user} existing={existing} />
+export const AddPolicy = ({ user }: { user: string }) => (
+  <Action action="set-policy" label="Add a right" title={t("Add a right")}>
+    {withUser(user, ({ policies }) => (
+      <PolicyForm user={user} existing={policies} />
+    ))}
   </Action>
 );
 
 export function PolicyActions({ user, policy }: { user: string; policy: Policy }) {
-  const open = useDialog();
-  const { resource, type, decision } = policy;
-  const removal = (
-    <ChangeForm
-      action="delete-policy"
-      label="Delete"
-      done={t("The entry was deleted.")}
-      request={() => ({ user, resource, type })}
-      danger
-    >
-      <Notice tone="warn">
-        {t(
-          decision === "Allow"
-            ? "{user} immediately loses the rights that this entry allows."
-            : "{user} gains the rights that this entry denies, if another entry allows them.",
-          { user },
-        )}
-      </Notice>
-    </ChangeForm>
-  );
+  const { resource, type, rings } = policy;
+  // An entry that has been deleted meanwhile has no actions.
+  const current = (form: (policy: Policy) => Children) =>
+    withUser(user, ({ policies }) => {
+      const alike = policies.filter((each) => each.resource === resource && each.type === type);
+      return form(alike.find((each) => each.rings[0] === rings[0]) ?? alike[0] ?? { ...policy, actions: [] });
+    });
   return (
     <div class="row end unwrapped">
-      <button
-        type="button"
-        onClick={() => open(t("Change {name}", { name: resource }), <PolicyForm user={user} policy={policy} />)}
-      >
-        {t("Change")}
-      </button>
-      <button type="button" class="danger" onClick={() => open(t("Delete {name}", { name: resource }), removal)}>
-        {t("Delete")}
-      </button>
+      <Action action="set-policy" label="Change" title={t("Change {name}", { name: resource })}>
+        {current((entry) => (
+          <PolicyForm user={user} policy={entry} />
+        ))}
+      </Action>
+      <Action action="delete-policy" label="Delete" title={t("Delete {name}", { name: resource })} danger>
+        {current((entry) => (
+          <DeletePolicy user={user} {...entry} />
+        ))}
+      </Action>
     </div>
   );
 }
 
+const DeletePolicy = ({ user, resource, type, decision, actions }: Policy & { user: string }) => (
+  <ChangeForm
+    action="delete-policy"
+    label="Delete"
+    done={t("The entry was deleted.")}
+    request={() => ({ user, resource, type })}
+    danger
+  >
+    <Notice tone="warn">
+      {t(
+        decision === "Allow"
+          ? "{user} immediately loses the rights that this entry allows."
+          : "{user} gains the rights that this entry denies, if another entry allows them.",
+        { user },
+      )}
+    </Notice>
+    <Facts items={[[t("Actions"), actions.join(", ") || t("none")]]} />
+  </ChangeForm>
+);
+
 function PolicyForm({ user, policy, existing = [] }: { user: string; policy?: Policy; existing?: Policy[] }) {
-  const [decision, setDecision] = useState(policy?.decision ?? "Allow");
   const replaces = ({ resource }: Values) =>
-    existing.some((each) => each.type === "Custom" && each.resource === resource?.trim());
+    existing.some((each) => each.type === "Custom" && each.resource === canonicalResource(resource));
   return (
     <ChangeForm
       action="set-policy"
@@ -166,9 +193,9 @@ function PolicyForm({ user, policy, existing = [] }: { user: string; policy?: Po
         type: policy?.type,
         actions: ACTIONS.filter((action) => values[action]),
         sources: words(values.sources),
-        decision,
+        decision: values.decision,
       })}
-      warning={(values) => replaces(values) && t("This replaces the user's entry for the same resource.")}
+      warnings={(values) => [replaces(values) && t("This replaces the user's entry for the same resource.")]}
     >
       <div class="fields">
         <Input
@@ -182,16 +209,16 @@ function PolicyForm({ user, policy, existing = [] }: { user: string; policy?: Po
         />
         <Select
           label="Decision"
-          value={decision}
+          name="decision"
+          value={policy?.decision ?? "Allow"}
           options={[
             ["Allow", t("Allow")],
             ["Deny", t("Deny")],
           ]}
-          onChange={setDecision}
         />
       </div>
       <small>{t("Topic:, Group: or Cluster: and a name, which may end in *. A single * means everything.")}</small>
-      <fieldset class="row">
+      <fieldset class="row" name="actions">
         <legend>{t("Actions")}</legend>
         {ACTIONS.map((action) => (
           <Check key={action} name={action} label={action} checked={policy?.actions.includes(action)} />

@@ -71,8 +71,8 @@ function UserPage({ name }: { name: string }) {
   const details = useApi<UserDetails>("user", { name }, EVERY_MS.lists);
   return (
     <>
-      <Heading title={name} parent={["Users", "users"]}>
-        <UserActions name={name} user={details.response?.data.user} />
+      <Heading title={name} parent={["Users", ["users"]]} subject={details}>
+        <UserActions name={name} />
       </Heading>
       <Loaded from={details}>
         {(data) => (
@@ -96,7 +96,7 @@ function UserPage({ name }: { name: string }) {
 
 function Policies({ user, policies }: UserDetails) {
   return (
-    <Card title={t("Rights")} aside={<AddPolicy user={user.name} existing={policies} />}>
+    <Card title={t("Rights")} aside={<AddPolicy user={user.name} />}>
       <p class="muted">
         {t(
           user.superUser

@@ -1,16 +1,17 @@
 import type { ComponentChildren as Children } from "preact";
 import type { Held, Matches } from "../api/action-types";
-import { EVERY_MS, useApi } from "../api/hooks";
-import type { Page, Waiting } from "../api/types";
+import { hasStatus } from "../api/client";
+import { EVERY_MS, ONCE, useApi } from "../api/hooks";
+import type { Messages, Page, Waiting } from "../api/types";
 import { Action, ChangeForm, isForbidden } from "../components/change";
-import { Form, Input, TopicInput } from "../components/controls";
+import { FilterForm, Input, TopicInput } from "../components/controls";
 import { Card, Empty, Facts, Heading, Loaded, Notice } from "../components/layout";
-import { messageKey } from "../components/message-list";
+import { MessageTable, messageKey } from "../components/message-list";
 import { type Column, column, figure, PagedTable, paging, Table } from "../components/table";
 import { bytes, count, dateTime, instant, plain } from "../format";
 import { type Phrase, t } from "../i18n/text";
-import { changeQuery, currentRoute, href } from "../route";
-import { Body } from "./message";
+import { currentRoute, href } from "../route";
+import { Body, Properties } from "./message";
 import { PendingStory } from "./story";
 
 interface Kind {
@@ -48,7 +49,7 @@ const table = ({ path, title, columns }: Kind) => ({
   id: messageKey,
   columns: [
     column<Waiting>("Message id", ({ id, topic, ring, position, dueAt }) => (
-      <a href={href([path, topic], { ring, position, dueAt: path === "timers" && dueAt })}>
+      <a href={href([path, topic], { ring, position, dueAt: path === "timers" && dueAt, id })}>
         <code>{id ?? messageKey({ ring, position })}</code>
       </a>
     )),
@@ -67,9 +68,7 @@ function WaitingList(kind: Kind) {
       <Heading title={t(kind.title)} />
       <p class="muted">{t(kind.about)}</p>
       <Card>
-        <Form
-          onSubmit={(typed) => changeQuery({ topic: typed.topic?.trim(), search: typed.search?.trim(), from: null })}
-        >
+        <FilterForm parse={(typed) => ({ topic: typed.topic?.trim(), search: typed.search?.trim(), from: null })}>
           <TopicInput initial={topic} required />
           <Input label="Message id or key" name="search" defaultValue={search} wide />
           <button type="submit" class="primary">
@@ -80,7 +79,7 @@ function WaitingList(kind: Kind) {
               {t("All topics")}
             </a>
           )}
-        </Form>
+        </FilterForm>
       </Card>
       <Card>{topic ? <OfTopic {...kind} /> : <OfCluster {...kind} />}</Card>
     </>
@@ -96,10 +95,10 @@ function OfCluster(kind: Kind) {
   );
 }
 
-/** This view does not refresh automatically, because a search scans the waiting messages one by one. */
+/** This view refreshes rarely, because a search scans the waiting messages one by one. */
 function OfTopic(kind: Kind) {
   const { topic, search, from } = currentRoute().query;
-  const found = useApi<Matches>(`${kind.path}/find`, { topic, search, from });
+  const found = useApi<Matches>(`${kind.path}/find`, { topic, search, from }, EVERY_MS.verdicts);
   return (
     <Loaded from={found}>
       {({ items, resumeAt }) => (
@@ -128,7 +127,7 @@ export const AlsoWaiting = (search: { topic: string; search: string }) => (
 );
 
 function Found({ kind, ...search }: { kind: Kind; topic: string; search: string }) {
-  const { items = [], resumeAt = null } = useApi<Matches>(`${kind.path}/find`, search).response?.data ?? {};
+  const { items = [], resumeAt = null } = useApi<Matches>(`${kind.path}/find`, search, ONCE).response?.data ?? {};
   return items.length === 0 && resumeAt === null ? null : (
     <Card
       title={t(kind.title)}
@@ -140,48 +139,78 @@ function Found({ kind, ...search }: { kind: Kind; topic: string; search: string 
 }
 
 function WaitingMessage({ topic, kind }: { topic: string; kind: Kind }) {
-  const { ring, position, dueAt } = currentRoute().query;
+  const { ring, position, dueAt, id } = currentRoute().query;
   const timed = kind === TIMERS;
-  const held = useApi<Held>(timed ? "timer" : "transaction", { topic, ring, position, dueAt });
+  const held = useApi<Held>(timed ? "timer" : "transaction", { topic, ring, position, dueAt }, EVERY_MS.lists);
   const waiting = held.response?.data.waiting;
   return (
     <>
-      <Heading title={t(timed ? "Timed message" : "Open transaction")} parent={[kind.title, kind.path]}>
+      <Heading title={t(timed ? "Timed message" : "Open transaction")} parent={[kind.title, [kind.path]]}>
         {waiting?.recallable && <Recall {...waiting} />}
       </Heading>
-      <Loaded from={held}>
-        {({ waiting, message }) => (
-          <>
-            {timed && !waiting.recallable && (
-              <Notice tone="info">{t("A message with a delay level or without an id cannot be recalled.")}</Notice>
-            )}
-            <Card title={topic} aside={<a href={href(["topics", topic])}>{t("Show the topic")}</a>}>
-              <Facts
-                items={[
-                  [t("Message id"), message.id ?? t("none")],
-                  ...kind.columns.map(({ title, cell }): [string, Children] => [t(title), cell(waiting)]),
-                  [t("Ring"), waiting.ring],
-                  [t("Tag"), message.tag ?? t("none")],
-                  [t("Keys"), message.keys.join(" ") || t("none")],
-                  [t("Sent"), instant(message.bornAt)],
-                  [t("Sender"), message.bornHost],
-                ]}
-              />
-            </Card>
-            {waiting.id && <PendingStory topic={topic} ring={waiting.ring} id={waiting.id} />}
-            <Body key={message.offsetId} file={message.offsetId} body={message.body} />
-            <Card title={t("Properties")}>
-              <Facts items={Object.entries(message.properties)} />
-            </Card>
-          </>
-        )}
-      </Loaded>
+      {id && hasStatus(held.error, 404) ? (
+        <Fate topic={topic} id={id} timed={timed} />
+      ) : (
+        <Loaded from={held}>
+          {({ waiting, message }) => (
+            <>
+              {timed && !waiting.recallable && (
+                <Notice tone="info">{t("A message with a delay level or without an id cannot be recalled.")}</Notice>
+              )}
+              <Card title={topic} aside={<a href={href(["topics", topic])}>{t("Show the topic")}</a>}>
+                <Facts
+                  items={[
+                    [t("Message id"), message.id ?? t("none")],
+                    ...kind.columns.map(({ title, cell }): [string, Children] => [t(title), cell(waiting)]),
+                    [t("Ring"), waiting.ring],
+                    [t("Tag"), message.tag ?? t("none")],
+                    [t("Keys"), message.keys.join(" ") || t("none")],
+                    [t("Sent"), instant(message.bornAt)],
+                    [t("Sender"), message.bornHost],
+                  ]}
+                />
+              </Card>
+              {waiting.id && <PendingStory topic={topic} ring={waiting.ring} id={waiting.id} />}
+              <Body key={message.offsetId} file={message.offsetId} body={message.body} />
+              <Properties {...message} />
+            </>
+          )}
+        </Loaded>
+      )}
     </>
   );
 }
 
+/** Tells what has become of a message that waits no longer: it has been delivered if a queue has it. */
+function Fate({ topic, id, timed }: { topic: string; id: string; timed: boolean }) {
+  return (
+    <Loaded from={useApi<Messages>("messages/by-id", { topic, id }, EVERY_MS.lists)}>
+      {({ items }) =>
+        items.length > 0 ? (
+          <>
+            <Notice tone="good" role="status">
+              {t(timed ? "The message has been delivered to its queue." : "The transaction has been committed.")}
+            </Notice>
+            <Card>
+              <MessageTable messages={items} />
+            </Card>
+          </>
+        ) : (
+          <Notice tone="info" role="status">
+            {t(
+              timed
+                ? "The message is in no queue: it was recalled, or retention has deleted it."
+                : "The message is in no queue: it was rolled back or given up, or retention has deleted it.",
+            )}
+          </Notice>
+        )
+      }
+    </Loaded>
+  );
+}
+
 const Recall = ({ topic, ring, id, dueAt }: Waiting) => (
-  <Action label="Recall" title={t("Recall")} danger>
+  <Action action="recall" label="Recall" title={t("Recall")} danger>
     <ChangeForm
       action="recall"
       label="Recall"

@@ -11,6 +11,7 @@ import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.access.AuthProxy;
 import io.ringmq.server.access.GuessLimit;
+import io.ringmq.server.access.Right;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -109,6 +110,16 @@ final class NodeConsole {
         @Override
         public boolean mayOperate() {
             return access.isSuper(login);
+        }
+
+        @Override
+        public boolean has(Right right) {
+            return access.has(login, right);
+        }
+
+        @Override
+        public String deny(String action, Right right) {
+            return access.deny(login, action, right);
         }
 
         @Override

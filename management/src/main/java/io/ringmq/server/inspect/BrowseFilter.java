@@ -17,27 +17,38 @@ import java.nio.charset.StandardCharsets;
  * @param before only messages before this log position are returned
  * @param tag the tag of the messages; empty for any
  * @param text a text that their bodies contain in UTF-8; empty for any
+ * @param liteTopic their lite topic; empty for any
  */
-public record BrowseFilter(long before, String tag, String text) {
+public record BrowseFilter(long before, String tag, String text, String liteTopic) {
     public static final BrowseFilter ALL = new BrowseFilter(Long.MAX_VALUE, "", "");
+
+    public BrowseFilter(long before, String tag, String text) {
+        this(before, tag, text, "");
+    }
 
     public static BrowseFilter of(Command request) {
         Long before = new HeaderReader(request).optionalNumber("before");
         return new BrowseFilter(
                 before == null ? Long.MAX_VALUE : Math.max(0, before),
                 request.fields().getOrDefault("tag", ""),
-                request.fields().getOrDefault("text", ""));
+                request.fields().getOrDefault("text", ""),
+                request.fields().getOrDefault("liteTopic", ""));
     }
 
     /** Returns the request with these fields. */
     public Command addTo(Command request) {
         return request.withField("before", Long.toString(before))
                 .withField("tag", tag)
-                .withField("text", text);
+                .withField("text", text)
+                .withField("liteTopic", liteTopic);
     }
 
-    public boolean matchesTag(WireMessage message) {
-        return tag.isEmpty() || tag.equals(MessageProperties.find(message.properties(), PropertyNames.TAGS));
+    public boolean matchesProperties(WireMessage message) {
+        return matches(tag, message, PropertyNames.TAGS) && matches(liteTopic, message, PropertyNames.LITE_TOPIC);
+    }
+
+    private static boolean matches(String wanted, WireMessage message, String property) {
+        return wanted.isEmpty() || wanted.equals(MessageProperties.find(message.properties(), property));
     }
 
     /** Returns the bytes to search for the text. Only the start of a compressed body is decompressed. */

@@ -2,6 +2,7 @@ package io.ringmq.console.api;
 
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.transport.ThrottledLog;
+import io.ringmq.server.access.Right;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,11 @@ record AnonymousPrincipal(
     @Override
     public boolean mayChange() {
         return mayOperate;
+    }
+
+    @Override
+    public boolean has(Right right) {
+        return true;
     }
 
     @Override

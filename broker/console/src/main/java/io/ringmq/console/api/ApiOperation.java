@@ -13,6 +13,11 @@ record ApiOperation(String method, String path, String summary, List<Parameter> 
         this(method, path, summary, Parameter.parseAll(parameters), response);
     }
 
+    /** Returns a name such as {@code GET topics} or {@code POST send}. */
+    String shortName() {
+        return method + " " + path.replaceFirst("^actions/", "");
+    }
+
     List<String> parameterNames() {
         return parameters.stream().map(Parameter::name).toList();
     }

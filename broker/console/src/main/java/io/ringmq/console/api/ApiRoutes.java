@@ -11,16 +11,17 @@ import static io.ringmq.console.api.ResponseType.page;
 import static io.ringmq.console.api.ResponseType.pageOrCsv;
 
 import io.ringmq.admin.doctor.Checkup;
+import io.ringmq.console.api.RequestAuthenticator.Offers;
 import io.ringmq.console.api.RequestAuthenticator.Session;
+import io.ringmq.console.api.Route.Effect;
+import io.ringmq.console.api.Route.Endpoint;
 import io.ringmq.console.cluster.ClusterView;
-import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
 import io.ringmq.remoting.cluster.StorageRules;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Story;
-import io.ringmq.server.http.HttpResponse;
 import io.ringmq.server.inspect.ListRow.GroupRow;
 import io.ringmq.server.inspect.ListRow.TopicRow;
 import io.ringmq.server.inspect.LiteQueries;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The routes of the HTTP API, with their parameters and the types of their responses. {@code OpenApiTest} generates the
@@ -43,6 +43,8 @@ final class ApiRoutes {
     static final String SEND = "send";
     static final String WATCH = "table/watch";
     static final String SESSION = "session";
+    static final ApiOperation OFFERS = new ApiOperation(
+            "GET", SESSION + "/routes", "List the routes that the caller may use", "topic? group?", json(Offers.class));
     static final ApiOperation LOGIN = new ApiOperation(
             "POST",
             SESSION,
@@ -63,22 +65,6 @@ final class ApiRoutes {
 
     private final ClusterView cluster;
     private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
-
-    enum Permission {
-        READ,
-        /** A write of data, which a script may repeat without end. Its lines in the audit log are rate-limited. */
-        WRITE,
-        CHANGE,
-        OPERATE
-    }
-
-    /** An API endpoint. It returns the data of the response, or an {@link HttpResponse} for a file download. */
-    interface Endpoint<T> {
-        @Nullable
-        T invoke(RequestScopedClient client, Parameters params);
-    }
-
-    record Route(ApiOperation operation, Permission right, Endpoint<?> endpoint) {}
 
     ApiRoutes(
             ClusterView cluster,
@@ -110,12 +96,15 @@ final class ApiRoutes {
         return Stream.concat(
                         Stream.of(
                                 new ApiOperation("GET", SESSION, "Get what the caller may do", "", LOGIN.response()),
+                                OFFERS,
                                 LOGIN,
                                 new ApiOperation("DELETE", SESSION, "Log out", "", LOGIN.response())),
-                        byPath.values().stream()
-                                .flatMap(methods -> methods.values().stream())
-                                .map(Route::operation))
+                        all().map(Route::operation))
                 .toList();
+    }
+
+    Stream<Route> all() {
+        return byPath.values().stream().flatMap(methods -> methods.values().stream());
     }
 
     private void routeCluster(ChartHistory history, RollingRestartRunner restarts) {
@@ -132,7 +121,13 @@ final class ApiRoutes {
                 "",
                 json(RingReport.Rings.class),
                 (client, params) -> new RingReport(client.topologyWithReplicas(RingReport.MAX_AGE_MS)).rings());
-        get("settings", "Compare the nodes' settings", "ring?", json(SettingsReport.class), SettingsReport::of);
+        get(
+                "ring/names",
+                "List the names of the rings",
+                "",
+                list(String.class),
+                (client, params) -> client.ringNames());
+        get("settings", "Compare the nodes' settings", "ring? key?", json(SettingsReport.class), SettingsReport::of);
         change(
                 "change-setting",
                 "Change a setting of running rings",
@@ -161,7 +156,7 @@ final class ApiRoutes {
                 (client, params) -> restarts.progress());
         add(
                 new ApiOperation("DELETE", "actions/rolling-restart", "Cancel a rolling restart", "", PROGRESS),
-                Permission.OPERATE,
+                Effect.OPERATE,
                 (client, params) -> restarts.cancel());
     }
 
@@ -188,7 +183,8 @@ final class ApiRoutes {
         change(
                 "create-topic",
                 "Create a topic",
-                "name rings?:strings queues?:integer deduplication?:boolean retention? sizeLimit? dropOldest?:boolean",
+                "name rings?:strings queues?:integer deduplication?:boolean retention? sizeLimit? dropOldest?:boolean"
+                        + " lite?:boolean liteExpirationMinutes?:duration",
                 CHANGE,
                 TopicActions::create);
         change(
@@ -265,12 +261,10 @@ final class ApiRoutes {
                 "name rings?:strings deadLetters?:boolean",
                 LOSS,
                 GroupActions::delete);
-        change(
-                "reset-offsets",
-                "Reset a group's offsets",
-                "group topic to:earliest|latest|time time?:time dryRun?:boolean",
-                json(CatalogEndpoints.ResetResult.class),
-                CatalogEndpoints::reset);
+        String reset = "group topic to:earliest|latest|time time?:time";
+        var moves = json(CatalogEndpoints.ResetResult.class);
+        get("reset-preview", "Preview a reset", reset, moves, CatalogEndpoints::previewReset);
+        change("reset-offsets", "Reset a group's offsets", reset + " dryRun?:boolean", moves, CatalogEndpoints::reset);
     }
 
     private void routeMessages() {
@@ -278,20 +272,20 @@ final class ApiRoutes {
                 SEND,
                 "Send a message",
                 "topic body:content encoding?:text|base64 tag? keys?:strings properties?:map"
-                        + " liteTopic? delaySeconds?:duration ring? queue?:integer",
+                        + " liteTopic? delaySeconds?:duration ring? queue?:integer requestId?",
                 json(SendEndpoint.Sent.class),
                 new SendEndpoint(cluster)::send);
         get("messages/by-id", "Find a message by id", "id topic? limit?:integer", BATCH, MessageEndpoints::byId);
         get(
                 "messages/by-key",
                 "Find messages by key",
-                "topic key from?:time to?:time limit?:integer",
+                "topic key from?:time to?:time cursor? limit?:integer",
                 BATCH,
                 MessageEndpoints::byKey);
         get(
                 "messages/by-time",
                 "Find messages by time",
-                "topic from?:time to?:time order?:asc|desc tag? text? cursor? limit?:integer",
+                "topic from?:time to?:time order?:asc|desc tag? text? liteTopic? cursor? limit?:integer",
                 BATCH,
                 MessageEndpoints::byTime);
         get(
@@ -394,7 +388,7 @@ final class ApiRoutes {
         write(
                 "put-key",
                 "Write a key, with either text or base64",
-                "table key text? base64? ifVersion?:int64 ttlMs?:duration",
+                "table key text? base64? ifVersion?:int64 ttlMs?:duration expiresAt?:time",
                 json(TableKeys.Written.class),
                 TableKeys::put);
         write(
@@ -407,7 +401,12 @@ final class ApiRoutes {
 
     private void routeQuotas() {
         String owner = "kind:user|topic|group name rings?:strings";
-        get("quotas", "List quotas", "search?" + PAGE, page(QuotaEndpoints.RingQuota.class), QuotaEndpoints::list);
+        get(
+                "quotas",
+                "List quotas",
+                "search? kind?:user|topic|group name?" + PAGE,
+                page(QuotaEndpoints.RingQuota.class),
+                QuotaEndpoints::list);
         change(
                 "set-quota",
                 "Set a quota",
@@ -440,12 +439,12 @@ final class ApiRoutes {
     }
 
     private <T> void get(String path, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
-        add(new ApiOperation("GET", path, summary, parameters, type), Permission.READ, endpoint);
+        add(new ApiOperation("GET", path, summary, parameters, type), Effect.READ, endpoint);
     }
 
     private <T> void write(
             String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
-        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.WRITE, endpoint);
+        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Effect.WRITE, endpoint);
     }
 
     /** Registers a change of all rings, or of those in the parameter {@code rings}. It does not begin unless each has a leader. */
@@ -462,16 +461,17 @@ final class ApiRoutes {
      */
     private <T> void changeAvailable(
             String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
-        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.CHANGE, endpoint);
+        String conditional = parameters + " " + Preconditions.PARAMETER + "?:strings";
+        add(new ApiOperation("POST", "actions/" + action, summary, conditional, type), Effect.CHANGE, endpoint);
     }
 
     private <T> void operate(
             String action, String summary, String parameters, ResponseType<T> type, Endpoint<T> endpoint) {
-        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Permission.OPERATE, endpoint);
+        add(new ApiOperation("POST", "actions/" + action, summary, parameters, type), Effect.OPERATE, endpoint);
     }
 
-    private void add(ApiOperation operation, Permission right, Endpoint<?> endpoint) {
+    private void add(ApiOperation operation, Effect effect, Endpoint<?> endpoint) {
         byPath.computeIfAbsent(PREFIX + operation.path(), any -> new TreeMap<>())
-                .put(operation.method(), new Route(operation, right, endpoint));
+                .put(operation.method(), new Route(operation, effect, RouteRights.of(operation), endpoint));
     }
 }

@@ -25,8 +25,9 @@ import java.util.function.UnaryOperator;
  * @param items the largest backlogs
  * @param total the number of backlogs
  * @param unknownRings the rings that did not list all their backlogs, for whatever reason
+ * @param byAge whether the change may shorten a retention, and so also deletes older messages that nobody needs
  */
-record BacklogSummary(List<Item> items, int total, List<String> unknownRings) {
+record BacklogSummary(List<Item> items, int total, List<String> unknownRings, boolean byAge) {
     /** The most bytes that one request reads from the rings. A ring with more counts as unknown. */
     private static final long MAX_BYTES = 4 << 20;
 
@@ -96,6 +97,9 @@ record BacklogSummary(List<Item> items, int total, List<String> unknownRings) {
                 .map(total ->
                         new Item(total.topic(), total.group(), total.state().label(), total.messages()))
                 .toList();
-        return new BacklogSummary(largest, totals.size(), unknown);
+        boolean byAge = rings.stream()
+                .flatMap(ring -> queries.apply(ring).stream())
+                .anyMatch(query -> query.keptMs() != null || query.byDefault());
+        return new BacklogSummary(largest, totals.size(), unknown, byAge);
     }
 }

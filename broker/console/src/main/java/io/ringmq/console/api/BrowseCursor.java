@@ -9,6 +9,9 @@ import java.util.TreeMap;
 
 /** A reader's position in the log of each ring. It is valid on every node and after a failover. */
 final class BrowseCursor {
+    /** The name under which a time is kept among the positions. No ring has it. */
+    private static final String TIME = "";
+
     private final Map<String, Long> positions = new TreeMap<>();
 
     static BrowseCursor of(Parameters params) {
@@ -37,6 +40,15 @@ final class BrowseCursor {
     /** Returns the position in a ring for a reader that goes back from the newest message. */
     long positionFromEnd(String ring) {
         return positions.getOrDefault(ring, Long.MAX_VALUE);
+    }
+
+    /** Returns the latest store time that a search by key has yet to read. */
+    long untilMs() {
+        return positionFromEnd(TIME);
+    }
+
+    void endAt(long timeMs) {
+        moveTo(TIME, timeMs);
     }
 
     void moveTo(String ring, long position) {

@@ -273,7 +273,15 @@ final class CatalogEndpoints {
         }
     }
 
+    static ResetResult previewReset(RequestScopedClient client, Parameters params) {
+        return reset(client, params, false);
+    }
+
     static ResetResult reset(RequestScopedClient client, Parameters params) {
+        return reset(client, params, !params.flag("dryRun"));
+    }
+
+    private static ResetResult reset(RequestScopedClient client, Parameters params, boolean execute) {
         ResetQuery query = new ResetQuery(params.text("group"), params.text("topic"), resetTime(params));
         Map<String, OffsetResets> rings =
                 client.queryLeaders(RecordJson.request(RequestCode.PREVIEW_RESET, query), OffsetResets.class);
@@ -283,7 +291,7 @@ final class CatalogEndpoints {
         List<OffsetReset> moves = client.requireFound(rings, "topic", query.topic()).values().stream()
                 .flatMap(ring -> ring.queues().stream())
                 .toList();
-        boolean execute = !params.flag("dryRun");
+
         if (execute) {
             client.requireComplete();
             reset(client, rings.keySet(), query);

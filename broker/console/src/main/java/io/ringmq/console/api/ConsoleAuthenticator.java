@@ -3,6 +3,7 @@ package io.ringmq.console.api;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.access.AuthProxy;
 import io.ringmq.server.access.GuessLimit;
+import io.ringmq.server.access.Right;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,14 @@ public interface ConsoleAuthenticator {
 
         /** Returns whether the user may perform operations on rings, such as leader transfers and restarts. */
         boolean mayOperate();
+
+        /** Returns whether the user has a right. The empty name stands for any resource of the type. */
+        boolean has(Right right);
+
+        /** Audits that the user lacks a right for an action, and returns the reason for the user. */
+        default String deny(String action, Right right) {
+            return user() + " lacks the right " + right;
+        }
 
         /** Marks a request so that the receiving ring checks this user's permissions. */
         Command onBehalf(Command request);

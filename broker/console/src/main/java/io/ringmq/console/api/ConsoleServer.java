@@ -3,9 +3,9 @@ package io.ringmq.console.api;
 import static io.ringmq.console.api.ApiRoutes.PREFIX;
 import static io.ringmq.console.cluster.Phrase.arg;
 
-import io.ringmq.console.api.ApiRoutes.Permission;
-import io.ringmq.console.api.ApiRoutes.Route;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringmq.console.api.ConsoleAuthenticator.Principal;
+import io.ringmq.console.api.Route.Effect;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.console.cluster.Phrase;
@@ -20,6 +20,7 @@ import io.ringmq.server.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -75,7 +76,15 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private final ThreadPoolExecutor senders = pool("console-send", SENDERS, MAX_WAITING_SENDS);
     private final WatchDispatcher watchers = new WatchDispatcher(ConsoleServer::busy, daemonThreads("console-watch"));
 
-    private record Envelope(@Nullable Object data, long at, List<Text> missing) {}
+    private final Preconditions preconditions = new Preconditions();
+
+    private record Envelope(
+            @Nullable Object data,
+            long at,
+            List<Text> missing,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String version) {}
 
     /** A failure with what the other rings have given or done. */
     private record IncompleteEnvelope(Text error, @Nullable Object data, long at, List<Text> missing) {}
@@ -175,6 +184,9 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 return description.serve(request, "/" + DESCRIPTION);
             }
             requireSameOrigin(request);
+            if (request.path().equals(PREFIX + ApiRoutes.OFFERS.path())) {
+                return offers(request);
+            }
             return request.path().equals(PREFIX + ApiRoutes.SESSION) ? session(request) : api(request, onRead);
         } catch (ApiException e) {
             HttpResponse refusal = failure(e.status(), e.text());
@@ -215,7 +227,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private HttpResponse session(HttpRequest request) {
         return switch (request.method()) {
-            case "GET" -> ok(authenticator.describe(request), List.of());
+            case "GET" -> ok(authenticator.describe(request));
             case "POST" ->
                 withCookie(authenticator.login(
                         request, Parameters.of(request, ApiRoutes.LOGIN.parameterNames(), cluster.nowMs())));
@@ -224,8 +236,16 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         };
     }
 
+    private HttpResponse offers(HttpRequest request) {
+        if (!request.method().equals("GET")) {
+            return badMethod("GET");
+        }
+        Parameters params = Parameters.of(request, ApiRoutes.OFFERS.parameterNames(), cluster.nowMs());
+        return ok(authenticator.offers(request, params, routes.all()));
+    }
+
     private HttpResponse withCookie(RequestAuthenticator.SessionChange changed) {
-        return ok(changed.session(), List.of()).withHeader("Set-Cookie", changed.cookie());
+        return ok(changed.session()).withHeader("Set-Cookie", changed.cookie());
     }
 
     private HttpResponse api(HttpRequest request, Consumer<@Nullable Object> onRead) {
@@ -239,7 +259,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         }
         Principal account = authenticator.account(request);
         Parameters params = Parameters.of(request, route.operation().parameterNames(), cluster.nowMs());
-        return route.right() == Permission.READ || params.flag("dryRun")
+        return route.effect() == Effect.READ || params.flag("dryRun")
                 ? call(request, route, account, params, onRead)
                 : callWithAudit(request, route, account, params);
     }
@@ -252,7 +272,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                     account.audit(action, params.toString(), "accepted");
                 } else if (!result.hadEffect()) {
                     account.auditFailure(action, params.toString(), result.outcome());
-                } else if (route.right() == Permission.WRITE) {
+                } else if (route.effect() == Effect.WRITE) {
                     account.auditRepeatable(action, params.toString(), result.outcome());
                 } else {
                     account.audit(action, params.toString(), result.outcome());
@@ -266,17 +286,12 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private HttpResponse call(
             HttpRequest request, Route route, Principal account, Parameters params, Consumer<@Nullable Object> done) {
-        if ((route.right() == Permission.WRITE || route.right() == Permission.CHANGE) && !account.mayChange()) {
-            throw ApiException.forbidden(
-                    account.user() == null
-                            ? "without the admin key you may only look; log in, or send it with curl -u admin:KEY"
-                            : "this session may only look");
-        }
-        if (route.right() == Permission.OPERATE && !account.mayOperate()) {
-            throw ApiException.forbidden("log in as a super user or, if there are no users, with the admin key");
-        }
+        route.authorize(account, params);
         RequestScopedClient client = new RequestScopedClient(cluster, account::onBehalf);
-        Object data = route.endpoint().invoke(client, params);
+        Object data = preconditions.<@Nullable Object>run(
+                params,
+                (path, query) -> read(account, path, query),
+                () -> route.endpoint().invoke(client, params));
         done.accept(data);
         if (data instanceof HttpResponse file) {
             return file;
@@ -284,16 +299,25 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
         List<String> gaps = gaps(route, client, data);
         // The pages show the gaps beside the data, whereas a script may look only at the status.
         if (gaps.isEmpty() || RequestAuthenticator.isFromPages(request)) {
-            return ok(data, client.missing());
+            String version = Preconditions.versionOf(route.operation().path(), request.query(), data);
+            return HttpResponse.json(
+                    200, RecordJson.encode(new Envelope(data, cluster.nowMs(), client.missing(), version)));
         }
         Text error = Phrase.INCOMPLETE.with(arg("detail", String.join("; ", gaps)));
         return HttpResponse.json(
                 503, RecordJson.encode(new IncompleteEnvelope(error, data, cluster.nowMs(), client.missing())));
     }
 
+    private @Nullable Object read(Principal account, String path, Map<String, String> query) {
+        Route route = Objects.requireNonNull(routes.at(PREFIX + path).get("GET"));
+        Parameters params = Parameters.ofQuery(query, route.operation().parameterNames(), cluster.nowMs());
+        route.authorize(account, params);
+        return route.endpoint().invoke(new RequestScopedClient(cluster, account::onBehalf), params);
+    }
+
     /** Describes the rings that a read lacks, or that have not made a change. */
     private static List<String> gaps(Route route, RequestScopedClient client, @Nullable Object data) {
-        if (route.right() == Permission.READ) {
+        if (route.effect() == Effect.READ) {
             return client.isComplete()
                     ? List.of()
                     : client.missing().stream().map(Text::text).toList();
@@ -306,8 +330,8 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 : List.of();
     }
 
-    private HttpResponse ok(@Nullable Object data, List<Text> missing) {
-        return HttpResponse.json(200, RecordJson.encode(new Envelope(data, cluster.nowMs(), missing)));
+    private HttpResponse ok(Object data) {
+        return HttpResponse.json(200, RecordJson.encode(new Envelope(data, cluster.nowMs(), List.of(), null)));
     }
 
     private static HttpResponse badMethod(String allowed) {

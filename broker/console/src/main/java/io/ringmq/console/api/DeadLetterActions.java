@@ -16,6 +16,7 @@ import io.ringmq.remoting.header.DeadLetterHeaders.ResendResponseHeader;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
+import io.ringmq.server.inspect.Queries;
 import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.server.text.Text;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ final class DeadLetterActions {
         }
     }
 
-    private record MessageLocation(String ring, long position) {}
+    private record MessageLocation(String ring, long position, boolean ifOpen) {}
 
     DeadLetterActions(LongSupplier nowMs, LongSupplier uptimeMs) {
         this.nowMs = nowMs;
@@ -109,10 +110,11 @@ final class DeadLetterActions {
      */
     private Results handleSelected(RequestScopedClient client, Parameters params, int code) {
         String group = params.text("group");
-        List<MessageLocation> locations = params.objects("messages", "ring", "position").stream()
+        List<MessageLocation> locations = params.objects("messages", "ring", "position", "ifOpen").stream()
                 .map(message -> new MessageLocation(
                         client.topology().ring(message.text("ring")).name(),
-                        message.number("position", 0, Long.MAX_VALUE)))
+                        message.number("position", 0, Long.MAX_VALUE),
+                        message.flag("ifOpen")))
                 .distinct()
                 .toList();
         long endMs = uptimeMs.getAsLong() + SELECTED_TIME_LIMIT_MS;
@@ -122,7 +124,8 @@ final class DeadLetterActions {
             Text error = uptimeMs.getAsLong() > endMs ? Phrase.BUSY.with() : unavailableRings.get(location.ring());
             boolean leftOpen = false;
             if (error == null) {
-                Command request = Command.request(code, new DeadLetterHeader(group, location.position()));
+                Command request = Command.request(code, new DeadLetterHeader(group, location.position()))
+                        .withField(Queries.ONLY_OPEN, Boolean.toString(location.ifOpen()));
                 Reply reply = client.sendToLeader(location.ring(), request).join();
                 error = error(reply, location);
                 leftOpen = ResendResponseHeader.parse(Command.request(code, reply.fields()))

@@ -32,12 +32,11 @@ import io.ringmq.server.inspect.QueryResults.LoggedMessage;
 import io.ringmq.server.inspect.QueryResults.MessageBatch;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.RecordJson;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -94,7 +93,11 @@ final class MessageEndpoints {
             return new Batch(stored, false, null);
         }
         if (params.has("topic")) {
-            return search(client, params, id, true);
+            Batch found = search(client, params, id, true);
+            // Clients write their ids in upper case.
+            return found.items().isEmpty() && id.matches("[0-9a-f]*[a-f][0-9a-f]*")
+                    ? search(client, params, id.toUpperCase(Locale.ROOT), true)
+                    : found;
         }
         client.requireComplete();
         throw ApiException.badParameter("topic", "is needed, because no message has the offset id " + id);
@@ -169,7 +172,11 @@ final class MessageEndpoints {
 
     private static Batch search(RequestScopedClient client, Parameters params, String key, boolean unique) {
         String topic = params.text("topic");
-        int wanted = Math.min(params.limit() + 1, KEY_QUERY_MAX_MESSAGES);
+        BrowseCursor cursor = BrowseCursor.of(params);
+        // A later page begins at the time of the last message, so the response repeats the messages of that
+        // millisecond.
+        int wanted =
+                params.has("cursor") ? KEY_QUERY_MAX_MESSAGES : Math.min(params.limit() + 1, KEY_QUERY_MAX_MESSAGES);
         Command request = Command.request(
                 RequestCode.QUERY_MESSAGE,
                 new QueryMessageHeader(
@@ -177,7 +184,7 @@ final class MessageEndpoints {
                         key,
                         wanted,
                         params.time("from", 0),
-                        params.time("to", Long.MAX_VALUE),
+                        Math.min(cursor.untilMs(), params.time("to", Long.MAX_VALUE)),
                         unique,
                         null,
                         null));
@@ -188,21 +195,23 @@ final class MessageEndpoints {
                         "topic",
                         topic)
                 .keySet();
-        List<MessageView> found = new ArrayList<>();
-        boolean more = false;
-        for (Map.Entry<String, ByteBuffer> ring :
-                client.queryLeaders(rings, any -> request, body -> body).entrySet()) {
-            List<WireMessage> messages = MessageLayout.readAll(ring.getValue().duplicate());
-            messages.forEach(message -> found.add(MessageView.of(ring.getKey(), message, MessageView.PREVIEW_BYTES)));
-            more |= messages.size() == wanted || ring.getValue().remaining() > KEY_QUERY_SOFT_LIMIT_BYTES;
+        Map<String, MessageBatch> found = new TreeMap<>();
+        client.queryLeaders(rings, any -> request, body -> body).forEach((ring, body) -> {
+            List<WireMessage> messages = MessageLayout.readAll(body.duplicate());
+            List<MessageView> unseen = messages.stream()
+                    .map(message -> MessageView.of(ring, message, MessageView.PREVIEW_BYTES))
+                    .filter(message -> message.position() < cursor.positionFromEnd(ring))
+                    .sorted(Comparator.comparingLong(MessageView::position))
+                    .toList();
+            boolean more = messages.size() == wanted || body.remaining() > KEY_QUERY_SOFT_LIMIT_BYTES;
+            found.put(ring, new MessageBatch(unseen, more, 0, null));
+        });
+        Batch page = MessageMerge.page(found, cursor, params.limit(), true);
+        if (unique || !page.more() || page.items().isEmpty()) {
+            return new Batch(page.items(), page.more(), null);
         }
-        return new Batch(
-                found.stream()
-                        .sorted(OLDEST_FIRST.reversed())
-                        .limit(params.limit())
-                        .toList(),
-                more || found.size() > params.limit(),
-                null);
+        cursor.endAt(page.items().getLast().storedAt());
+        return new Batch(page.items(), true, cursor.toString());
     }
 
     static Batch byTime(RequestScopedClient client, Parameters params) {
@@ -211,7 +220,8 @@ final class MessageEndpoints {
         boolean newestFirst = params.choice("order", "asc", "desc").equals("desc");
         BrowseQuery range = timeRangeQuery(params, topic, params.limit(), MessageView.PREVIEW_BYTES)
                 .apply(-1);
-        BrowseFilter filter = new BrowseFilter(Long.MAX_VALUE, params.text("tag", ""), params.text("text", ""));
+        BrowseFilter filter = new BrowseFilter(
+                Long.MAX_VALUE, params.text("tag", ""), params.text("text", ""), params.text("liteTopic", ""));
         Map<String, MessageBatch> rings = client.queryLeaders(
                 client.ringNames(),
                 ring -> searchRequest(
@@ -233,7 +243,8 @@ final class MessageEndpoints {
                 newestFirst,
                 range.limit(),
                 range.bodyBytes());
-        return new BrowseFilter(newestFirst ? position : Long.MAX_VALUE, filter.tag(), filter.text())
+        return new BrowseFilter(
+                        newestFirst ? position : Long.MAX_VALUE, filter.tag(), filter.text(), filter.liteTopic())
                 .addTo(RecordJson.request(RequestCode.BROWSE_TOPIC, query));
     }
 

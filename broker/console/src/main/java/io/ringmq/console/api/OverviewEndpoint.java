@@ -84,7 +84,7 @@ final class OverviewEndpoint {
         ClusterStats stats = orDefaultIfForbidden(client, () -> ClusterStats.of(client), ClusterStats.UNKNOWN);
         List<GroupRow> laggards = top(client, Sort.LAG, stats.total(Totals::lag, Long::sum));
         List<GroupRow> withDeadLetters = top(client, Sort.DEAD_LETTERS, stats.total(Totals::deadLetters, Long::sum));
-        List<Disk> disks = disks(report.nodes(), stats.replicas());
+        List<Disk> disks = stats.ownOnly() ? List.of() : disks(report.nodes(), stats.replicas());
         List<HealthFinding> attention = attention(topology, report.rings(), disks, stats, laggards, withDeadLetters);
         Health health = report.rings().stream()
                 .map(RingRow::health)
@@ -152,7 +152,11 @@ final class OverviewEndpoint {
             List<GroupRow> laggards,
             List<GroupRow> withDeadLetters) {
         Set<HealthFinding> findings = new LinkedHashSet<>();
-        rings.forEach(ring -> findings.addAll(ring.findings()));
+        // A user without the right to see the cluster learns only why it accepts no messages.
+        rings.stream()
+                .flatMap(ring -> ring.findings().stream())
+                .filter(finding -> !stats.ownOnly() || finding.severity() == Severity.CRITICAL)
+                .forEach(findings::add);
         if (topology.nameserverProblem() != null) {
             findings.add(new HealthFinding(
                     Severity.WARNING,

@@ -40,7 +40,8 @@ final class Parameters {
     private static final byte[] NO_JSON = {};
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/json\\s*(;.*)?");
     private static final Pattern DIGITS = Pattern.compile("-?\\d{1,19}");
-    private static final List<String> UNAUDITED = List.of("secret", "body", "properties", "text", "base64");
+    private static final List<String> UNAUDITED =
+            List.of("secret", "body", "properties", "text", "base64", Preconditions.PARAMETER);
 
     private final Map<?, ?> values;
 
@@ -60,9 +61,13 @@ final class Parameters {
         }
     }
 
+    static Parameters ofQuery(Map<String, String> query, List<String> known, long nowMs) {
+        return new Parameters(query, known, NO_JSON, nowMs);
+    }
+
     static Parameters of(HttpRequest request, List<String> known, long nowMs) {
         if (!request.method().equals("POST")) {
-            return new Parameters(request.query(), known, NO_JSON, nowMs);
+            return ofQuery(request.query(), known, nowMs);
         }
         // Forms cannot send this content type, and cross-origin scripts can only do so after a preflight, which is
         // never granted.
@@ -268,6 +273,16 @@ final class Parameters {
 
     long time(String name, long defaultValue) {
         return has(name) ? time(name) : defaultValue;
+    }
+
+    /** Returns the milliseconds from now until a time, which are at least 1. */
+    long msUntil(String name, long maxMs) {
+        return Math.clamp(time(name) - nowMs, 1, maxMs);
+    }
+
+    /** Returns a digest of a request's whole body. */
+    String digest() {
+        return Preconditions.digest(json);
     }
 
     int limit() {

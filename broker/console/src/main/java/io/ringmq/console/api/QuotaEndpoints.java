@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The endpoints for quotas, which each ring stores and enforces separately. */
 final class QuotaEndpoints {
@@ -20,7 +21,16 @@ final class QuotaEndpoints {
     private QuotaEndpoints() {}
 
     /** A quota in one ring, with its use at the leader. */
-    record RingQuota(String ring, QuotaBody quota) {}
+    record RingQuota(String ring, QuotaBody quota) {
+        /** Returns the quota without its use. */
+        List<String> limits() {
+            return Stream.concat(
+                            Stream.of(ring, quota.kind(), quota.name()),
+                            Stream.of(quota.messagesIn(), quota.bytesIn(), quota.messagesOut(), quota.bytesOut())
+                                    .map(rate -> String.valueOf(rate.limit())))
+                    .toList();
+        }
+    }
 
     static ResultPage<RingQuota> list(RequestScopedClient client, Parameters params) {
         String search = params.text("search", "").toLowerCase(Locale.ROOT);
@@ -33,6 +43,8 @@ final class QuotaEndpoints {
                         .flatMap(ring -> ring.getValue().stream().map(quota -> new RingQuota(ring.getKey(), quota)))
                         .filter(item ->
                                 item.quota.name().toLowerCase(Locale.ROOT).contains(search))
+                        .filter(item -> item.quota.kind().equals(params.text("kind", item.quota.kind()))
+                                && item.quota.name().equals(params.text("name", item.quota.name())))
                         .sorted(Comparator.comparing((RingQuota item) -> Kind.of(item.quota.kind()))
                                 .thenComparing(item -> item.quota.name()))
                         .toList();

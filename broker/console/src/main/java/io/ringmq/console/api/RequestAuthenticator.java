@@ -64,6 +64,9 @@ final class RequestAuthenticator {
             boolean mayOperate,
             List<String> nameservers) {}
 
+    /** A caller with the {@linkplain ApiOperation#shortName names} of the routes that it may use. */
+    record Offers(Session session, List<String> routes) {}
+
     /** A session after a login or logout, and the matching Set-Cookie header. */
     record SessionChange(Session session, String cookie) {}
 
@@ -259,6 +262,19 @@ final class RequestAuthenticator {
             identity.account().auditRepeatable("login", "", "ok");
         }
         return describe(identity);
+    }
+
+    /** Lists the routes that the caller may use on the topic and the group in the parameters, or on any if there is none. */
+    Offers offers(HttpRequest request, Parameters params, Stream<Route> routes) {
+        Identity identity = identify(request);
+        Principal account = identity.account();
+        String topic = params.text("topic", "");
+        String group = params.text("group", "");
+        return new Offers(
+                describe(identity),
+                routes.filter(route -> account != null && route.allows(account, topic, group))
+                        .map(route -> route.operation().shortName())
+                        .toList());
     }
 
     private Session describe(Identity identity) {

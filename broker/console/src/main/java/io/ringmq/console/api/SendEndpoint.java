@@ -21,16 +21,34 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoint that sends a message with the user's permissions. It never creates a topic. Thread-safe. */
 final class SendEndpoint {
     private static final String PRODUCER_GROUP = "RINGMQ_CONSOLE";
+    private static final int MAX_RECENT_REQUESTS = 4_096;
     private static final Pattern WHITESPACE = Pattern.compile("\\s");
 
     private final ClusterView cluster;
     private final UniqueMessageIds ids;
+
+    /** The latest requests that have an id, by the digest of their bodies. Each takes about 300 bytes. */
+    private final SequencedMap<String, Request> recent = new LinkedHashMap<>();
+
+    /** A request that may be repeated. Its repetitions have the same message id, by which a topic can deduplicate them. */
+    private final class Request {
+        private final String id = ids.next();
+        private @Nullable Sent sent;
+
+        synchronized Sent send(RequestScopedClient client, Parameters params) {
+            if (sent == null) {
+                sent = store(client, params, id);
+            }
+            return sent;
+        }
+    }
 
     /**
      * The location of a stored message.
@@ -62,10 +80,22 @@ final class SendEndpoint {
         ids = cluster.messageIds();
     }
 
-    /** Sends a message. The next ring is tried only if the current one has certainly not stored it. */
+    /** Sends a message, unless this node has recently stored it for the same request with the same {@code requestId}. */
     Sent send(RequestScopedClient client, Parameters params) {
+        return (params.has("requestId") ? remembered(params.digest()) : new Request()).send(client, params);
+    }
+
+    private synchronized Request remembered(String digest) {
+        Request request = recent.computeIfAbsent(digest, any -> new Request());
+        if (recent.size() > MAX_RECENT_REQUESTS) {
+            recent.pollFirstEntry();
+        }
+        return request;
+    }
+
+    /** The next ring is tried only if the current one has certainly not stored the message. */
+    private Sent store(RequestScopedClient client, Parameters params, String id) {
         String topic = params.topic("topic");
-        String id = ids.next();
         Command request = request(topic, id, params);
         List<String> rings = params.has("ring") ? List.of(params.text("ring")) : client.ringNames();
         ApiException failure = null;

@@ -70,7 +70,10 @@ record SettingsReport(String ring, List<String> rings, Set<String> nodes, List<S
                 ring.name(),
                 client.ringNames(),
                 nodes,
-                byKey.values().stream().map(byNode -> compare(nodes, byNode)).toList());
+                byKey.values().stream()
+                        .map(byNode -> compare(nodes, byNode))
+                        .filter(setting -> setting.key().equals(params.text("key", setting.key())))
+                        .toList());
     }
 
     /**

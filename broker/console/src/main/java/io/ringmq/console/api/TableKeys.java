@@ -138,6 +138,12 @@ final class TableKeys {
         long ttlMs = params.isPresent("ttlMs")
                 ? params.duration("ttlMs", TimeUnit.MILLISECONDS, 1, RowProperties.MAX_TTL_MS)
                 : 0;
+        if (params.has("expiresAt")) {
+            if (ttlMs > 0) {
+                throw ApiException.badParameter("expiresAt", "cannot be combined with ttlMs");
+            }
+            ttlMs = params.msUntil("expiresAt", RowProperties.MAX_TTL_MS);
+        }
         return commit(client, write(params, Kind.PUT, value(params), ttlMs));
     }
 

@@ -10,6 +10,7 @@ import io.ringmq.remoting.body.TopicBodies.TopicConfig;
 import io.ringmq.remoting.cluster.BacklogRules;
 import io.ringmq.remoting.cluster.Reply;
 import io.ringmq.remoting.cluster.TopicRules;
+import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.TopicRetention;
 import io.ringmq.remoting.message.TopicSizeLimit;
 import io.ringmq.remoting.protocol.Command;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** The endpoints that create, change and delete topics, by the {@link TopicRules}. */
 final class TopicActions {
     private static final String DEDUPLICATION = "deduplication";
+    private static final String LITE_EXPIRATION = "liteExpirationMinutes";
 
     /** The settings of a topic in a ring. */
     record Config(
@@ -46,7 +49,7 @@ final class TopicActions {
                     Permissions.isReadable(topic.perm()),
                     Permissions.isWritable(topic.perm()),
                     Boolean.parseBoolean(topic.attributes().get(DEDUPLICATION)),
-                    topic.attributes());
+                    new TreeMap<>(topic.attributes()));
         }
     }
 
@@ -67,8 +70,12 @@ final class TopicActions {
 
     static ClusterChange create(RequestScopedClient client, Parameters params) {
         String name = params.topic("name");
-        UnaryOperator<TopicConfig> options =
-                options(params, params.optionalInteger("queues", 1, TopicRules.MAX_QUEUES));
+        UnaryOperator<TopicConfig> options = params.flag("lite")
+                ? asParent(client, params)
+                : options(params, params.optionalInteger("queues", 1, TopicRules.MAX_QUEUES));
+        if (!params.flag("lite") && params.has(LITE_EXPIRATION)) {
+            throw ApiException.badParameter(LITE_EXPIRATION, "is for a parent of lite topics; add lite");
+        }
         Creation creation = Creation.read(client, params, "topic", name, TopicRules.get(name));
         requireNoFailure(creation.remaining());
         List<TopicConfig> existing = creation.settings(TopicConfig::decode);
@@ -83,6 +90,26 @@ final class TopicActions {
             requireExtensible(client, name, creation);
         }
         return creation.createInRemainingRings(request.orElseThrow(() -> ApiException.exists("topic", name)));
+    }
+
+    /** Returns the options of a parent of lite topics, which has one queue in one ring. */
+    private static UnaryOperator<TopicConfig> asParent(RequestScopedClient client, Parameters params) {
+        if (ClusterChange.targets(client, params).size() > 1) {
+            throw ApiException.badParameter("rings", "must name one ring for a parent of lite topics");
+        }
+        UnaryOperator<TopicConfig> options = options(params, params.integer("queues", 1, 1, 1));
+        long minutes = params.has(LITE_EXPIRATION)
+                ? params.duration(LITE_EXPIRATION, TimeUnit.MINUTES, 1, LiteTopics.MAX_EXPIRATION_MINUTES)
+                : 0;
+        return current -> {
+            TopicConfig topic = options.apply(current);
+            Map<String, String> attributes = new TreeMap<>(topic.attributes());
+            attributes.put(LiteTopics.TYPE_ATTRIBUTE, LiteTopics.TYPE);
+            if (minutes > 0) {
+                attributes.put(LiteTopics.EXPIRATION, Long.toString(minutes));
+            }
+            return TopicRules.with(topic, 1, 1, true, true, attributes);
+        };
     }
 
     /** Fails if a ring that has a topic says that a further one would reorder its keys. */
@@ -255,7 +282,7 @@ final class TopicActions {
                     .orElse(null);
             return attributes -> TopicRetention.with(attributes, text);
         } catch (IllegalArgumentException e) {
-            throw ApiException.refused(e.getMessage());
+            throw ApiException.refused(e.getMessage()).about("retention");
         }
     }
 
@@ -266,7 +293,7 @@ final class TopicActions {
         try {
             bytes = size.isEmpty() ? Optional.empty() : Limits.sizeLimit(size);
         } catch (IllegalArgumentException e) {
-            throw ApiException.refused(e.getMessage());
+            throw ApiException.refused(e.getMessage()).about("sizeLimit");
         }
         return attributes -> {
             if (!size.isEmpty()) {

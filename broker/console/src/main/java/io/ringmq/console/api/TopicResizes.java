@@ -76,7 +76,7 @@ final class TopicResizes implements AutoCloseable {
                         rings.stream()
                                 .map(ring -> new RingResult(ring, pending))
                                 .toList(),
-                        new BacklogSummary(List.of(), 0, List.of()));
+                        new BacklogSummary(List.of(), 0, List.of(), false));
             }
         }
         return TopicActions.change(client, params);

@@ -5,6 +5,8 @@ import static io.ringmq.console.cluster.Phrase.arg;
 import io.ringmq.remoting.cluster.Reply;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.text.Text;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Aborts an API request with an HTTP status and a message. */
@@ -21,7 +23,7 @@ public final class ApiException extends RuntimeException {
     }
 
     public static ApiException badParameter(String name, String detail) {
-        return new ApiException(400, Phrase.BAD_PARAMETER.with(arg("name", name), arg("detail", detail)));
+        return new ApiException(400, Phrase.BAD_PARAMETER.with(arg("name", name), arg("detail", detail))).about(name);
     }
 
     public static ApiException forbidden(@Nullable String detail) {
@@ -54,6 +56,13 @@ public final class ApiException extends RuntimeException {
                 refused(reply.ring() + " cannot do this until it is upgraded: " + reply.remark());
             default -> refused(reply.remark());
         };
+    }
+
+    /** Returns this error with the argument {@code field}, which names the parameter that has caused it. */
+    public ApiException about(String field) {
+        Map<String, String> args = new LinkedHashMap<>(text.args());
+        args.put("field", field);
+        return new ApiException(status, new Text(text.code(), args, text.text()));
     }
 
     public int status() {

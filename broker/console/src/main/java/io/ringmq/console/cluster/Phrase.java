@@ -27,6 +27,7 @@ public enum Phrase {
     NOT_JSON("Send the body as application/json."),
     REFUSED("Refused: {detail}"),
     CONFLICT("Refused: key {key} has version {version}, not {expected}. An absent key has version 0."),
+    CHANGED("Refused: what this change was based on has changed. Read it again."),
     UNKNOWN_OUTCOME("The write may or may not take effect: {detail}"),
     BUSY("The console has too many requests. Try again."),
     UNAVAILABLE("The cluster did not respond: {detail}"),
@@ -99,7 +100,7 @@ public enum Phrase {
     }
 
     /**
-     * Fills in the arguments, which may come in any order.
+     * Fills in the arguments, which may come in any order. A {@code detail} adds those of its {@link Reason}.
      *
      * @throws IllegalArgumentException unless they are exactly the arguments of the phrase
      */
@@ -110,6 +111,8 @@ public enum Phrase {
         }
         Map<String, String> args = new LinkedHashMap<>();
         Stream.of(arguments).forEach(argument -> args.put(argument.name, argument.value));
-        return Text.of(code(), english, args);
+        Text text = Text.of(code(), english, args);
+        Reason.argumentsOf(args.getOrDefault("detail", "")).forEach(args::putIfAbsent);
+        return new Text(text.code(), args, text.text());
     }
 }

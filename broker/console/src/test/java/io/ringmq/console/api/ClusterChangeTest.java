@@ -307,7 +307,7 @@ class ClusterChangeTest {
                         ? request.reply(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "old")
                         : withTopic(request));
         BacklogSummary lost =
-                new BacklogSummary(List.of(new BacklogSummary.Item("t", "g", "expired", 7)), 1, List.of("b"));
+                new BacklogSummary(List.of(new BacklogSummary.Item("t", "g", "expired", 7)), 1, List.of("b"), false);
         assertEquals(lost, TopicActions.delete(client(), params("{'name':'t'}")).lost());
         assertEquals(List.of("a 9231", "b 9231", "a 215", "b 215"), sentRequests);
         assertEquals(lost, GroupActions.delete(client(), params("{'name':'g'}")).lost());

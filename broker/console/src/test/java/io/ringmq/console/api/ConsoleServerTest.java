@@ -589,4 +589,58 @@ class ConsoleServerTest {
         assertEquals(503, get("topic?name=t").status());
         assertEquals(503, get("topics?format=csv").status());
     }
+
+    @Test
+    void everyRouteRefusesAUserWithoutRightsUnlessItShowsOnlyWhatIsTheirs() {
+        users.enforced = true;
+        users.hasRights = false;
+        basic("ada:right");
+        Set<String> routes = new HashSet<>();
+        Set<String> served = new HashSet<>();
+        for (Map.Entry<String, JsonNode> path :
+                json(get("openapi.json")).path("paths").properties()) {
+            for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
+                String method = operation.getKey().toUpperCase(Locale.ROOT);
+                String target = path.getKey().substring(1);
+                String name = method + " " + target.replaceFirst("^actions/", "");
+                if (!target.startsWith("session")
+                        && routes.add(name)
+                        && send(method, target, "{}").status() != 403) {
+                    served.add(name);
+                }
+            }
+        }
+        assertEquals(RouteRights.routes(), routes);
+        assertEquals(
+                Set.of("GET overview", "GET ring/names", "GET topics", "GET groups", "GET tables", "GET losses"),
+                served);
+        assertEquals(
+                served,
+                json(get("session/routes"))
+                        .at("/data/routes")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .collect(Collectors.toSet()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "{}",
+                "null",
+                "{'path':null,'query':null,'digest':null}",
+                "{'path':'user','query':null,'digest':''}",
+                "{'path':'doctor','query':{},'digest':''}"
+            })
+    void aVersionThatNoResponseHadIsABadParameter(String content) {
+        loginWithKey();
+        String version =
+                Base64.getUrlEncoder().encodeToString(content.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        assertEquals(
+                "bad-parameter",
+                json(send("POST", "actions/delete-topic", "{'name':'t','ifUnchanged':['" + version + "']}"))
+                        .at("/error/code")
+                        .asText());
+    }
 }

@@ -87,7 +87,7 @@ final class OpenApiGenerator {
 
     private ObjectNode describe(ApiOperation operation) {
         ObjectNode described = object().put("operationId", id(operation)).put("summary", operation.summary());
-        if (operation.path().equals(ApiRoutes.SESSION)) {
+        if (operation.path().startsWith(ApiRoutes.SESSION)) {
             described.putArray("security").add(object()).addObject().putArray("basic");
         }
         if (operation.method().equals("POST")) {
@@ -142,7 +142,7 @@ final class OpenApiGenerator {
             case STRINGS -> array(type("string"));
             case MAP -> type("object").set("additionalProperties", type("string"));
             case CONTENT -> object().put("description", "A string, or a JSON object or array.");
-            case MESSAGES -> array(body(Parameter.parseAll("ring position:int64")));
+            case MESSAGES -> array(body(Parameter.parseAll("ring position:int64 ifOpen?:boolean")));
         };
         parameter.choices().forEach(word -> schema.withArrayProperty("enum").add(word));
         return schema;
@@ -183,6 +183,7 @@ final class OpenApiGenerator {
         properties.set("data", data);
         properties.set("at", type("integer").put("format", "int64"));
         properties.set("missing", type("array").set("items", schemas.createSchemaReference(Text.class)));
+        properties.set("version", type("string"));
         envelope.putArray("required").add("data").add("at").add("missing");
         return envelope;
     }

@@ -2,6 +2,7 @@ package io.ringmq.console.api;
 
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.server.access.AuthProxy;
+import io.ringmq.server.access.Right;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,6 +13,7 @@ final class TestUsers implements ConsoleAuthenticator {
     final List<String> audited = new CopyOnWriteArrayList<>();
     volatile boolean enforced;
     volatile boolean valid = true;
+    volatile boolean hasRights = true;
     volatile boolean current = true;
     volatile AuthProxy proxy = AuthProxy.NONE;
 
@@ -71,6 +73,11 @@ final class TestUsers implements ConsoleAuthenticator {
         @Override
         public boolean mayOperate() {
             return false;
+        }
+
+        @Override
+        public boolean has(Right right) {
+            return hasRights;
         }
 
         @Override

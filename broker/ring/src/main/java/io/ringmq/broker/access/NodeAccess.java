@@ -13,6 +13,7 @@ import io.ringmq.server.access.Caller;
 import io.ringmq.server.access.DeniedException;
 import io.ringmq.server.access.DeniedException.Reason;
 import io.ringmq.server.access.GuessLimit;
+import io.ringmq.server.access.Right;
 import io.ringmq.server.access.Rights;
 import io.ringmq.server.admin.AdminKey;
 import java.net.InetAddress;
@@ -286,6 +287,27 @@ public final class NodeAccess {
                         || user.policies().stream()
                                 .anyMatch(policy -> policy.decision() == Policy.Decision.ALLOW
                                         && !READING.containsAll(policy.actions())));
+    }
+
+    /** Returns whether one of this node's rings grants a right. The empty name stands for any resource of the type. */
+    public boolean has(Login login, Right right) {
+        return (control != null && !control.enforcing())
+                || currentRings().stream()
+                        .anyMatch(ring -> anyUserMatches(
+                                List.of(ring),
+                                login,
+                                user -> right.name().isEmpty()
+                                        ? user.hasOnSome(right, login.address)
+                                        : user.has(ring.accounts().named(right), login.address)));
+    }
+
+    /** Audits that a person lacks a right for an action, and returns the reason. */
+    public String deny(Login login, String action, Right right) {
+        DeniedException denied = UserAuthenticator.lacks(login.user, login.address, right);
+        if (control != null) {
+            control.audit().denied(CONSOLE, login.audited(), action, denied, true);
+        }
+        return denied.remark();
     }
 
     /** Marks a request of this node so that it has only the person's rights and is audited under their name. */

@@ -91,6 +91,15 @@ record User(String name, boolean isSuper, boolean enabled, String secrets, List<
         return false;
     }
 
+    /** Returns whether the user has a right on any resource of its type. A prefix that is allowed stands for the names below it. */
+    boolean hasOnSome(Right right, String address) {
+        return isSuper
+                || policies.stream()
+                        .filter(policy -> !policy.denies())
+                        .anyMatch(policy ->
+                                has(new Right(right.type(), policy.resources().name(), right.actions()), address));
+    }
+
     @Override
     public String toString() {
         return (isSuper ? "super" : "normal") + " user " + name + (enabled ? "" : ", disabled");

@@ -288,15 +288,23 @@ final class UserAuthenticator {
         return user.isSuper() ? Visibility.ALL : new UserVisibility(user, caller.address(), cluster);
     }
 
+    /** Returns a right with this cluster's name in place of the wildcard. */
+    Right named(Right right) {
+        return right.type() == Right.ResourceType.CLUSTER ? new Right(right.type(), cluster, right.actions()) : right;
+    }
+
     void require(User user, Right right, String address) throws DeniedException {
-        Right named =
-                right.type() == Right.ResourceType.CLUSTER ? new Right(right.type(), cluster, right.actions()) : right;
+        Right named = named(right);
         if (!user.has(named, address)) {
-            throw new DeniedException(
-                    named,
-                    "user " + user.name() + " at " + address + " lacks the right " + named
-                            + "; an administrator can check with 'ringmq acl list " + user.name()
-                            + "' or mqadmin getAcl -s User:" + user.name());
+            throw lacks(user.name(), address, named);
         }
+    }
+
+    static DeniedException lacks(String user, String address, Right right) {
+        return new DeniedException(
+                right,
+                "user " + user + " at " + address + " lacks the right " + right
+                        + "; an administrator can check with 'ringmq acl list " + user
+                        + "' or mqadmin getAcl -s User:" + user);
     }
 }

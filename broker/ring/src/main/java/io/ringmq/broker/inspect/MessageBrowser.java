@@ -105,7 +105,7 @@ final class MessageBrowser {
             int sizeBytes = found == null ? 0 : found.remaining();
             scannedBytes += Math.max(MIN_MESSAGE_BYTES, sizeBytes);
             WireMessage wire = found == null ? null : MessageLayout.read(found);
-            if (wire != null && search.matchesTag(wire) && hasText(wire)) {
+            if (wire != null && search.matchesProperties(wire) && hasText(wire)) {
                 MessageView message = MessageView.of(ring, wire, bodyBytes);
                 messages.add(marks.annotate(message));
                 selectedBytes += Math.max(sizeBytes, message.body().base64().length());
