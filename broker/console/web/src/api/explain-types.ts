@@ -8,6 +8,8 @@ export type Diagnosis = {
   text: Text;
   cure: Text | null;
   command: string | null;
+  discardCommand: string | null;
+  blocker: { ring: string; topic: string; queue: number; offset: Int64 } | null;
   group: string | null;
   stack: string | null;
 };

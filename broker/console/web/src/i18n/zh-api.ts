@@ -105,9 +105,9 @@ export const zhExplanations: Record<string, string> = {
   "listener-hangs": "{client} 的监听器已卡住：队列 {place} 的消息 {message} 已处理 {age}仍未完成。",
   "listener-hangs-cure": "为此调用栈中的调用设置超时，并重启该客户端。下面的命令可打印该消息。",
   "ordered-fails": "顺序队列 {place} 被消息 {message} 阻塞，{client} 处理它时反复失败。",
-  "ordered-fails-cure": "修正监听器，其日志中应有错误信息。也可用下面的命令跳过该消息，请先用 ringmq message 保存它。",
+  "ordered-fails-cure": "修正监听器，其日志中应有错误信息。也可运行下面的命令，把该消息移入死信。",
   "ordered-blocked": "顺序队列 {place} 已被消息 {message} 阻塞 {age}。{client} 的监听器已卡住，或处理它时反复失败。",
-  "ordered-blocked-cure": "查看该客户端的日志。下面的命令可跳过该消息，请先用 ringmq message 保存它。",
+  "ordered-blocked-cure": "查看该客户端的日志。下面的命令会把该消息移入死信；卡住的客户端还需要重启。",
   "unfinished-message":
     "客户端 {client} 处理队列 {place} 的消息 {message} 已 {age}仍未完成。它已卡住，或者没有确认或提交。",
   "unfinished-message-cure": "获取该客户端的线程转储，并检查它是否确认了每条消息。下面的命令可打印该消息。",
@@ -115,8 +115,7 @@ export const zhExplanations: Record<string, string> = {
   "lite-no-parent-cure": "用 --lite 将消费组绑定到其他主题，或创建该父主题。",
   "lite-blocked":
     "{topic} 的轻量主题 {liteTopic} 已在消息 {message} 之后等待 {age}。消费者 {client} 卡住、持续失败或已将其挂起。",
-  "lite-blocked-cure":
-    "查看该客户端的日志并修正它。如果要跳过该消息，先用 'ringmq message {topic} --id ID' 保存，停止仍持有该批消息的客户端，再运行此命令。",
+  "lite-blocked-cure": "查看该客户端的日志并修正它。也可运行下面的命令，把该消息移入死信。",
   "lite-unbound": "客户端 {client} 是 {topic} 的轻量消费者，但消费组 {group} 没有绑定该父主题，因此收不到消息。",
   "lite-unbound-cure": "绑定该消费组，并重启其消费者。",
   "lite-wrong-consumer":

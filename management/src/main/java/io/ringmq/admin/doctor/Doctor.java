@@ -230,6 +230,8 @@ public final class Doctor {
                         finding.text(),
                         needsClient ? null : finding.cure(),
                         command,
+                        null,
+                        null,
                         finding.group(),
                         null);
     }

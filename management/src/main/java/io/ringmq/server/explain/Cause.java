@@ -110,12 +110,14 @@ public enum Cause {
     ORDERED_FAILS(
             CRITICAL,
             "The ordered queue {place} waits behind message {message}, on which {client} keeps failing.",
-            "Correct the listener, whose log should have the error. The command skips the message instead, so save it first with 'ringmq message'.",
+            "Correct the listener, whose log should have the error. Or run the command, which moves the message to the dead letters.",
+            Cause.PARK,
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     ORDERED_BLOCKED(
             CRITICAL,
             "The ordered queue {place} has waited for {age} behind message {message}. The listener of {client} hangs, or keeps failing on it.",
-            "Read the log of that client. The command skips the message, so save it first with 'ringmq message'.",
+            "Read the log of that client. The command moves the message to the dead letters; a client that hangs needs a restart too.",
+            Cause.PARK,
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     UNFINISHED_MESSAGE(
             CRITICAL,
@@ -125,7 +127,8 @@ public enum Cause {
     LITE_BLOCKED(
             CRITICAL,
             "Lite topic {liteTopic} of {topic} has waited for {age} behind message {message}. Its consumer {client} hangs, keeps failing, or has suspended it.",
-            "Read the log of that client, and correct it. To skip the message instead, save it with 'ringmq message {topic} --id ID', stop the client, which keeps its batch, and run the command.",
+            "Read the log of that client, and correct it. Or run the command, which moves the message to the dead letters.",
+            Cause.PARK,
             "ringmq lite reset {group} {topic} {liteTopic} --to {nextOffset}"),
     LITE_UNREAD(
             CRITICAL,
@@ -404,14 +407,23 @@ public enum Cause {
             "Give each node the setting zone.",
             "");
 
+    private static final String PARK =
+            "ringmq group park {group} {topic} --ring {ring} --queue {queue} --offset {offset}";
+
     private static final Pattern SAFE_WORD = Pattern.compile("[\\w%:@/.][\\w%:@/.-]*");
 
     private final Severity severity;
     private final String english;
     private final String cure;
     private final String command;
+    private final String discard;
 
     Cause(Severity severity, String english, String cure, String command) {
+        this(severity, english, cure, command, "");
+    }
+
+    Cause(Severity severity, String english, String cure, String command, String discard) {
+        this.discard = discard;
         this.severity = severity;
         this.english = english;
         this.cure = cure;
@@ -432,18 +444,27 @@ public enum Cause {
         return new Draft(this, Map.of(), null, null).with(namesAndValues);
     }
 
-    /** The command is omitted if one of its arguments is unknown. */
-    Finding toFinding(Map<String, String> arguments, @Nullable String stack) {
-        Map<String, String> words = new HashMap<>();
-        arguments.forEach((name, value) -> words.put(name, shellWord(value)));
-        boolean hasCommand = !command.isEmpty() && arguments.keySet().containsAll(Text.argumentNames(command));
+    Finding toFinding(Map<String, String> arguments, Draft.@Nullable Blocked blocked, @Nullable String stack) {
         return new Finding(
                 severity,
                 Text.of(code(), english, arguments),
                 cure.isEmpty() ? null : Text.of(code() + "-cure", cure, arguments),
-                hasCommand ? Text.of(code(), command, words).text() : null,
+                commandLine(command, arguments),
+                commandLine(discard, arguments),
+                blocked == null || !command.equals(PARK)
+                        ? null
+                        : new Parking.Blocker(blocked.ring(), blocked.topic(), blocked.queue(), blocked.offset()),
                 arguments.get("group"),
                 stack);
+    }
+
+    /** Returns null if an argument is unknown. */
+    private @Nullable String commandLine(String template, Map<String, String> arguments) {
+        Map<String, String> words = new HashMap<>();
+        arguments.forEach((name, value) -> words.put(name, shellWord(value)));
+        return template.isEmpty() || !arguments.keySet().containsAll(Text.argumentNames(template))
+                ? null
+                : Text.of(code(), template, words).text();
     }
 
     /** Quotes a word for a shell. Clients choose names and message ids, and operators paste the commands. */

@@ -49,7 +49,7 @@ public record Draft(
     }
 
     public Finding toFinding() {
-        return cause.toFinding(arguments, stack);
+        return cause.toFinding(arguments, blocked, stack);
     }
 
     static String format(Object value) {

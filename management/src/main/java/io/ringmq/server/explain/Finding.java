@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text what is the case; its code names the {@link Cause}
  * @param command a command line that helps, or null
+ * @param discardCommand a command line that discards the blocker instead of parking it, or null
+ * @param blocker the message that {@link Parking#park} can move out of the way, or null
  * @param group the group that the finding is about, or null
  * @param stack the frames of the listener that hangs, or null
  */
@@ -16,6 +18,8 @@ public record Finding(
         Text text,
         @Nullable Text cure,
         @Nullable String command,
+        @Nullable String discardCommand,
+        Parking.@Nullable Blocker blocker,
         @Nullable String group,
         @Nullable String stack) {
 

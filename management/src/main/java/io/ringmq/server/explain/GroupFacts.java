@@ -173,6 +173,8 @@ public record GroupFacts(
      * The group's position in a queue.
      *
      * @param offset the oldest message that the group has not finished
+     * @param nextOffset the first of these that passes the group's filter; {@code endOffset} if none does, -1 if that is
+     *     unknown, and null if it is the one at the offset
      * @param lagMs the age of that message; null if there is none, or if it is unknown
      * @param stillMs the time since a commit last advanced the offset, at most {@code leaderMs}
      * @param arrived the messages since the oldest unfinished one of the topic; measured only if the group is behind
@@ -183,6 +185,7 @@ public record GroupFacts(
             String topic,
             int queue,
             long offset,
+            @Nullable Long nextOffset,
             long endOffset,
             long lag,
             @Nullable Long lagMs,

@@ -77,9 +77,10 @@ final class LiteTopicChecks {
                                         : topic.subscribers().size() == 1
                                                 ? topic.subscribers().get(0)
                                                 : "?")
+                        .with("ring", ring, "queue", LiteTopics.QUEUE_ID)
                         .with(
                                 "offset",
-                                topic.offset(),
+                                topic.parentOffset(),
                                 "nextOffset",
                                 topic.offset() + 1,
                                 "message",

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -186,16 +187,20 @@ final class QueueChecks {
         QueueFacts facts = queue.facts();
         String client = evidence.clientOf(queue);
         String ringQueue = queue.ring() + ":" + facts.queue();
-        return draft.with("topic", facts.topic(), "ring", queue.ring(), "queue", facts.queue(), "ringQueue", ringQueue)
+        Draft placed = draft.with(
+                        "topic", facts.topic(), "ring", queue.ring(), "queue", facts.queue(), "ringQueue", ringQueue)
                 .with(
                         "place",
                         facts.topic() + " " + ringQueue,
                         "messages",
                         facts.lag(),
                         "client",
-                        client == null ? "?" : client)
-                .with("offset", facts.offset(), "nextOffset", facts.offset() + 1, "message", "@" + facts.offset())
-                .about(new Blocked(queue.ring(), facts.topic(), facts.queue(), facts.offset(), client));
+                        client == null ? "?" : client);
+        long offset = Objects.requireNonNullElse(facts.nextOffset(), facts.offset());
+        return offset < 0
+                ? placed.with("message", "?")
+                : placed.with("offset", offset, "nextOffset", offset + 1, "message", "@" + offset)
+                        .about(new Blocked(queue.ring(), facts.topic(), facts.queue(), offset, client));
     }
 
     private static Optional<Draft> when(boolean holds, Draft draft) {

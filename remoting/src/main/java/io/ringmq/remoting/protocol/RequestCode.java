@@ -281,6 +281,9 @@ public final class RequestCode {
     /** RingMQ-specific, from a replica to a leader: returns the next revocation that the replica's ring has missed. */
     public static final int TAKE_HINT = 9173;
 
+    /** Moves the message that blocks an ordered queue or a lite topic to its group's dead letters. */
+    public static final int PARK_MESSAGE = 9177;
+
     /**
      * RingMQ-specific: forwards a gRPC client's call to a replica of its ring, or that replica's command to the client.
      */

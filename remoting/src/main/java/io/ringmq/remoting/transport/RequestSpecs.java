@@ -115,6 +115,7 @@ final class RequestSpecs {
         ring(RESEND_DEAD_LETTER, BOUNDED, LEADER, 3_000).maxWait(COPY_WAIT_MS).change(group(UPDATE));
         ring(DISMISS_DEAD_LETTER, BOUNDED, LEADER, 3_000).change(group(UPDATE));
         ring(HANDLE_DEAD_LETTERS, BOUNDED, LEADER, 3_000).maxWait(COPY_WAIT_MS).change(group(UPDATE));
+        ring(PARK_MESSAGE, BOUNDED, LEADER, 3_000, NO_BODY).lane(Lane.RESETS).change(group(UPDATE), messages(SUB));
         ring(INSPECT_DEAD_LETTERS, BOUNDED).read(group(GET, UPDATE));
     }
 

@@ -29,7 +29,8 @@ public final class SystemNameGuard {
             RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
             RequestCode.UPDATE_CONSUMER_OFFSET,
             RequestCode.SYNC_LITE_SUBSCRIPTIONS,
-            RequestCode.RESET_LITE_TOPIC);
+            RequestCode.RESET_LITE_TOPIC,
+            RequestCode.PARK_MESSAGE);
 
     /** Requests whose groups and topics are looked up through the table of rights. */
     private static final Set<Integer> BY_RIGHTS = Set.of(

@@ -3,9 +3,14 @@ package io.ringmq.broker.call;
 import io.ringmq.broker.call.ClientEndpoint.Query;
 import io.ringmq.broker.call.ClientEndpoint.Response;
 import io.ringmq.broker.call.ClientEndpoint.TransactionCheck;
+import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.body.OffsetBodies.ResetOffsetBody;
+import io.ringmq.remoting.body.OffsetBodies.ResetOffsetListBody;
 import io.ringmq.remoting.header.GroupHeaders.NotifyConsumerIdsChangedHeader;
+import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.TransactionHeaders.CheckTransactionStateHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.Language;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.transport.Connection;
 import java.net.InetSocketAddress;
@@ -40,6 +45,18 @@ public record RemotingEndpoint(Connection connection) implements ClientEndpoint 
         connection.sendOneway(
                 Command.request(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, new NotifyConsumerIdsChangedHeader(group))
                         .oneway());
+    }
+
+    @Override
+    public void resetOffset(String group, MessageQueue queue, long offset, Language language) {
+        ResetOffsetHeader header = new ResetOffsetHeader(group, queue.topic(), queue.queueId(), offset, -1, true);
+        Map<MessageQueue, Long> offsets = Map.of(queue, offset);
+        connection.sendOneway(Command.request(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, header)
+                .withBody(
+                        language == Language.CPP
+                                ? new ResetOffsetListBody(offsets).encode()
+                                : new ResetOffsetBody(offsets).encode())
+                .oneway());
     }
 
     @Override

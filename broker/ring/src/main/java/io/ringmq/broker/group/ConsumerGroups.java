@@ -68,6 +68,12 @@ public final class ConsumerGroups {
         return null;
     }
 
+    /** Returns the profile that a member has reported, or null. */
+    public @Nullable ConsumerProfile profileOfMember(String group, String clientId) {
+        GroupMember member = members.members(group).get(clientId);
+        return member == null ? null : members.profile(group, member.endpoint());
+    }
+
     /** Returns the connected groups that subscribe to a topic. */
     public Set<String> subscribing(String topic) {
         Set<String> groups = new TreeSet<>();

@@ -8,6 +8,7 @@ import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.pop.LiteBatches;
 import io.ringmq.broker.pop.PopView;
 import io.ringmq.broker.retention.RetentionFeature;
@@ -55,6 +56,7 @@ public final class ExplainFeature implements Feature {
             LockView locks,
             FilterCompiler filters,
             Supplier<MessageCounts> counts,
+            Supplier<NextMessages> nextMessages,
             ArchiveFeature archive,
             RetentionFeature retention,
             TransactionState transactions,

@@ -28,7 +28,6 @@ import io.ringmq.server.explain.MessageFacts.GroupState;
 import io.ringmq.server.explain.MessageFacts.State;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,11 +100,7 @@ final class LiteInspector {
         if (cursor == null || cursor.position() == Cursor.NONE) {
             return null;
         }
-        // The cursor stays at the start of a batch whose first messages are acknowledged.
-        long offset = LongStream.range(cursor.offset(), cursor.offset() + batches.size(cursor.queueId()))
-                .filter(each -> inFlight(group, cursor, each) != null)
-                .findFirst()
-                .orElse(cursor.offset());
+        long offset = batches.firstUnfinished(cursor);
         long position =
                 offset == cursor.offset() ? cursor.position() : lite.position(group.parent(), topic.name(), offset);
         InFlight message = inFlight(group, cursor, offset);

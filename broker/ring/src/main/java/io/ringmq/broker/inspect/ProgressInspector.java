@@ -6,6 +6,7 @@ import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.Subscription;
 import io.ringmq.broker.lock.QueueLock;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.service.RingServices;
@@ -24,6 +25,7 @@ import io.ringmq.server.explain.GroupFacts.Batch;
 import io.ringmq.server.explain.GroupFacts.Progress;
 import io.ringmq.server.explain.GroupFacts.QueueFacts;
 import io.ringmq.server.explain.GroupFacts.TopicFacts;
+import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.Boundary;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,6 +56,7 @@ final class ProgressInspector {
     private final ConsumerActivity activity;
     private final MessageCounts counts;
     private final MessageSamples samples;
+    private final NextMessages nextMessages;
     private final String group;
     private final long leaderMs;
     private final Visibility visibility;
@@ -61,7 +64,8 @@ final class ProgressInspector {
     private final long nowMs;
     private final long deadlineMs;
 
-    private record Position(String topic, Lag lag, long messages) {}
+    /** @param next see {@link NextMessages#of} */
+    private record Position(String topic, Lag lag, long messages, long next) {}
 
     ProgressInspector(
             RingServices ring, ExplainFeature.Sources sources, String group, long leaderMs, Visibility visibility) {
@@ -73,6 +77,7 @@ final class ProgressInspector {
         view = ring.view();
         activity = ring.traffic().consumers();
         counts = sources.counts().get();
+        nextMessages = sources.nextMessages().get();
         samples = new MessageSamples(view, ring.stored(), sources.filters());
         profile = sources.membership().consumers().profile(group);
         nowMs = ring.runtime().clock().millis();
@@ -152,8 +157,8 @@ final class ProgressInspector {
     /** Returns the queues with a lag, and then the others. */
     private List<Position> positions(List<String> topics) {
         Stream<Position> behind = topics.stream()
-                .flatMap(topic ->
-                        view.lags(group, topic).map(lag -> new Position(topic, lag, counts.lag(group, topic, lag))));
+                .flatMap(topic -> view.lags(group, topic)
+                        .map(lag -> new Position(topic, lag, counts.lag(group, topic, lag), next(topic, lag))));
         Map<TopicQueue, Position> positions = new LinkedHashMap<>();
         behind.limit(MAX_QUEUES)
                 .forEach(position -> positions.put(new TopicQueue(position.topic, position.lag.queueId()), position));
@@ -161,15 +166,33 @@ final class ProgressInspector {
             for (int queue = 0; queue < view.readQueues(topic) && positions.size() < MAX_QUEUES; queue++) {
                 positions.computeIfAbsent(
                         new TopicQueue(topic, queue),
-                        key -> new Position(topic, view.lag(group, topic, key.queueId()), 0));
+                        key -> new Position(topic, view.lag(group, topic, key.queueId()), 0, NextMessages.UNKNOWN));
             }
         }
         return List.copyOf(positions.values());
     }
 
+    /** The archive is not searched. */
+    private long next(String topic, Lag lag) {
+        try {
+            return view.liteProgress(group, topic) != null || isArchived(topic, lag)
+                    ? lag.next()
+                    : nextMessages.of(group, topic, lag);
+        } catch (RefusedException | OffsetRemovedException unreadable) {
+            return NextMessages.UNKNOWN;
+        }
+    }
+
+    private boolean isArchived(String topic, Lag lag) {
+        return !view.isCompacted(topic)
+                && lag.next() >= view.minOffset(topic, lag.queueId())
+                && lag.next() < view.firstInLog(topic, lag.queueId());
+    }
+
     private @Nullable Long storedAt(Position position) {
         try {
-            OptionalLong timeMs = view.storeTimeMs(position.topic, position.lag.queueId(), position.lag.next());
+            long offset = Math.max(position.next, position.lag.next());
+            OptionalLong timeMs = view.storeTimeMs(position.topic, position.lag.queueId(), offset);
             return timeMs.isPresent() ? timeMs.getAsLong() : null;
         } catch (RefusedException onlyInTheArchive) {
             return null;
@@ -185,15 +208,13 @@ final class ProgressInspector {
                 topic,
                 queueId,
                 offset,
+                position.messages == 0 || position.next == offset ? null : position.next,
                 position.lag.maxOffset(),
                 position.messages,
                 headMs == null ? null : Math.max(0, nowMs - headMs),
                 activity.stillMs(group, topic, queueId, leaderMs),
                 oldestMs == null ? 0 : arrivedSince(topic, queueId, oldestMs),
-                position.messages > 0
-                        && !view.isCompacted(topic)
-                        && offset >= view.minOffset(topic, queueId)
-                        && offset < view.firstInLog(topic, queueId),
+                position.messages > 0 && isArchived(topic, position.lag),
                 lock == null ? null : lock.owner(),
                 position.messages == 0 ? null : batch(topic, queueId, offset));
     }

@@ -67,6 +67,11 @@ public final class Cursor {
         return queueId;
     }
 
+    /** Returns whether the offset was set while the batch was in flight, which then says nothing about it. */
+    public boolean hasMoved() {
+        return moved;
+    }
+
     /** Returns whether the lite topic has unread messages and no batch in flight. */
     public boolean isReady() {
         return turn != 0;

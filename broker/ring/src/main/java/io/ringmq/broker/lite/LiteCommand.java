@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  LITE_SUBSCRIBE  version 1, parent id 4, group text, client id text, action 1, start, ring time 8, names
  *  LITE_RESET      version 1, parent id 4, group text, name text, start
+ *  LITE_PARK       version 1, parent id 4, group text, name text, position 8
  *  LITE_SWEEP      version 1, parent text, parent id 4, first position 8, expired before 8, swept change 8, names
  *  LITE_KEEP       version 1, parent text, parent id 4, step 1, walk 8, argument 8,
  *                  count 4, { name text, position 8, count 4, { position, entry: varints } * count } * count
@@ -139,6 +140,29 @@ public sealed interface LiteCommand extends StateCommand {
         static Reset decode(ByteBuffer payload) {
             return PayloadReader.readVersioned(
                     "LITE_RESET", payload, in -> new Reset(in.getInt(), in.getText(), in.getText(), Start.read(in)));
+        }
+    }
+
+    /**
+     * Moves a group past a message, and discards its batch in flight. It guards one record, the dead letter. The result is
+     * {@code Applied}, or {@code Skipped} unless that is the group's first unfinished message of the lite topic.
+     *
+     * @param position the parent's offset of the message
+     */
+    record Park(int parentId, String group, String name, long position) implements LiteCommand {
+        @Override
+        public byte type() {
+            return RecordType.LITE_PARK;
+        }
+
+        @Override
+        public void write(PayloadWriter out) {
+            out.putInt(parentId).putText(group).putText(name).putLong(position);
+        }
+
+        static Park decode(ByteBuffer payload) {
+            return PayloadReader.readVersioned(
+                    "LITE_PARK", payload, in -> new Park(in.getInt(), in.getText(), in.getText(), in.getLong()));
         }
     }
 

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class LiteState implements StatePart {
     private final LiteSubscriptions subscriptions;
     private final LiteView view;
     private Batches batches = (batch, group, queueId) -> {};
+    private ToLongFunction<Cursor> firstUnfinished = Cursor::offset;
     private boolean needsSweep;
     private volatile Consumer<Subscriber> readyListener = subscriber -> {};
     private volatile Consumer<Eviction> evictionListener = eviction -> {};
@@ -136,7 +138,8 @@ public final class LiteState implements StatePart {
     }
 
     /** Must be called before anything is applied. */
-    public void setBatches(Batches inFlight) {
+    public void setBatches(Batches inFlight, ToLongFunction<Cursor> firstUnacknowledged) {
+        firstUnfinished = firstUnacknowledged;
         batches = inFlight;
     }
 
@@ -174,7 +177,17 @@ public final class LiteState implements StatePart {
 
     @Override
     public Set<Byte> recordTypes() {
-        return Set.of(RecordType.LITE_SUBSCRIBE, RecordType.LITE_RESET, RecordType.LITE_SWEEP, RecordType.LITE_KEEP);
+        return Set.of(
+                RecordType.LITE_SUBSCRIBE,
+                RecordType.LITE_RESET,
+                RecordType.LITE_SWEEP,
+                RecordType.LITE_KEEP,
+                RecordType.LITE_PARK);
+    }
+
+    @Override
+    public int guardedRecords(AppliedRecord record) {
+        return record.type() == RecordType.LITE_PARK ? 1 : 0;
     }
 
     @Override
@@ -182,6 +195,10 @@ public final class LiteState implements StatePart {
         return switch (record.type()) {
             case RecordType.LITE_SUBSCRIBE -> subscribe(batch, Subscribe.decode(record.payload()));
             case RecordType.LITE_RESET -> reset(batch, Reset.decode(record.payload()));
+            case RecordType.LITE_PARK ->
+                shared.targetsRemovedQueue(record, 1)
+                        ? new Skipped()
+                        : park(batch, LiteCommand.Park.decode(record.payload()));
             case RecordType.LITE_KEEP -> {
                 // A later entry may raise the start, which readers see before the store is written.
                 record.endRun();
@@ -221,6 +238,26 @@ public final class LiteState implements StatePart {
             batches.discard(batch, group.name(), cursor.queueId);
             cursor.dropBatch();
             cursor.moveTo(reset.start().offsetIn(topic, progress));
+            return new Applied(true);
+        });
+    }
+
+    private ApplyResult park(StateBatch batch, LiteCommand.Park park) {
+        LiteGroup group = group(park.group(), park.parentId());
+        if (group == null) {
+            return new Skipped();
+        }
+        return rows.change(batch, group.parent(), park.name(), topic -> {
+            Cursor cursor = topic.cursor(group);
+            long offset = cursor == null ? topic.end : firstUnfinished.applyAsLong(cursor);
+            if (cursor == null
+                    || offset >= topic.end
+                    || rows.positionAt(group.parent(), topic, offset) != park.position()) {
+                return new Skipped();
+            }
+            batches.discard(batch, group.name(), cursor.queueId);
+            cursor.dropBatch();
+            cursor.moveTo(offset + 1);
             return new Applied(true);
         });
     }

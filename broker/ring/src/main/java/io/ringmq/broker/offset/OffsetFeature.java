@@ -73,6 +73,7 @@ public final class OffsetFeature implements Feature {
             Function<String, @Nullable ConsumeFromWhere> requestedStart,
             OffsetCommits commits,
             OffsetResetHandler.Arrivals arrivals,
+            SkipNotices notices,
             Supplier<MessageCounts> counts) {
         Proposals proposals = ring.proposals();
         view = ring.view();
@@ -88,7 +89,8 @@ public final class OffsetFeature implements Feature {
                 OffsetWire.afterCommits(commits, runtime.workers(), Cost.BOUNDED, ColdReadException.repeating(handler));
         OffsetResetBatcher batcher =
                 new OffsetResetBatcher(proposals, topics.creations().catalogBudgets(), arrivals, runtime.workers());
-        resetHandler = new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts);
+        resetHandler =
+                new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts, notices);
         copyHandler = new OffsetCopyHandler(proposals, view, topics, batcher, subscriptions, counts);
         query = new OffsetQuery(proposals, ring.view(), commits, requestedStart, runtime);
     }

@@ -41,6 +41,7 @@ public final class OffsetResetHandler {
     private final LargeResponses responses;
     private final OffsetResetBatcher offsets;
     private final Supplier<MessageCounts> counts;
+    private final SkipNotices notices;
 
     /** Wakes the pulls and pops of a queue as if messages had arrived up to an offset. */
     @FunctionalInterface
@@ -62,7 +63,9 @@ public final class OffsetResetHandler {
             TopicResolver topics,
             LargeResponses responses,
             OffsetResetBatcher offsets,
-            Supplier<MessageCounts> counts) {
+            Supplier<MessageCounts> counts,
+            SkipNotices notices) {
+        this.notices = notices;
         this.ringName = ringName;
         this.view = view;
         this.topics = topics;
@@ -97,12 +100,16 @@ public final class OffsetResetHandler {
         } else {
             resets.removeIf(reset -> isPastPoppedMessages(header, reset.queueId()));
         }
-        offsets.reset(
-                call,
-                fences,
-                resets,
-                call.responding(response -> response),
-                () -> request.reply(ResponseCode.SUCCESS, null).withBody(body));
+        boolean skips = namesOffset(header)
+                && resets.getFirst().offset()
+                        > view.lag(header.consumerGroup(), topic.name(), header.queueId())
+                                .next();
+        offsets.reset(call, fences, resets, call.responding(response -> response), () -> {
+            if (skips) {
+                notices.skipped(resets.getFirst());
+            }
+            return request.reply(ResponseCode.SUCCESS, null).withBody(body);
+        });
     }
 
     /**

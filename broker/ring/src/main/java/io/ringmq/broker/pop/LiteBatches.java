@@ -79,7 +79,7 @@ public final class LiteBatches implements StatePart {
         this.lite = lite;
         this.usage = usage;
         this.holders = holders;
-        lite.setBatches(this::discard);
+        lite.setBatches(this::discard, this::firstUnfinished);
     }
 
     /** Returns the heap size of a virtual queue with its messages, apart from attempt id and holder. */
@@ -325,6 +325,13 @@ public final class LiteBatches implements StatePart {
     public int size(int queueId) {
         Open open = byId.get(queueId);
         return open == null ? 0 : open.positions.size();
+    }
+
+    /** Returns the offset of a group's first unfinished message. Its cursor stays at the start of a batch until that ends. */
+    public long firstUnfinished(Cursor cursor) {
+        Open open = cursor.hasMoved() ? null : byId.get(cursor.queueId());
+        OrderedBatch ordered = open == null ? null : open.queue.ordered();
+        return ordered == null ? cursor.offset() : Math.max(cursor.offset(), ordered.firstInFlight());
     }
 
     /** Returns the number of batches in flight. */

@@ -44,10 +44,13 @@ import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.offset.ConsumptionRates;
 import io.ringmq.broker.offset.DelayedRetryIndex;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.offset.OffsetFeature;
 import io.ringmq.broker.offset.OffsetRelay;
+import io.ringmq.broker.offset.OffsetResetHandler;
 import io.ringmq.broker.offset.OffsetWire;
+import io.ringmq.broker.offset.SkipNotices;
 import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopLimits;
@@ -67,6 +70,7 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.send.DeduplicationLimits;
+import io.ringmq.broker.send.ParkFeature;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.SharedState;
@@ -410,7 +414,18 @@ final class RingFeatures {
         return new MessageCounts(view, delayedRetries);
     }
 
+    private NextMessages nextMessages() {
+        return new NextMessages(view, stored, filters, membership.consumers(), parts.locks());
+    }
+
     private void addGroups(PullFeature pulls, PopFeature pops) {
+        OffsetResetHandler.Arrivals arrivals = (topic, queueId, maxOffset) -> {
+            pulls.messagesArrived(topic, queueId, maxOffset);
+            pops.messagesArrived(topic, queueId, maxOffset);
+        };
+        SkipNotices notices = new SkipNotices(ring, parts.locks(), membership.consumers());
+        all.add(new ParkFeature(
+                ring, records, commits, this::nextMessages, parts.lite().view(), parts.pops(), arrivals, notices));
         all.add(new OffsetFeature(
                 ring,
                 largeResponses,
@@ -418,10 +433,8 @@ final class RingFeatures {
                 membership.consumers()::topics,
                 membership.consumers()::requestedStart,
                 commits,
-                (topic, queueId, maxOffset) -> {
-                    pulls.messagesArrived(topic, queueId, maxOffset);
-                    pops.messagesArrived(topic, queueId, maxOffset);
-                },
+                arrivals,
+                notices,
                 this::counts));
         all.add(new LockFeature(group, proposals, parts.locks(), commits, forwarder, runtime));
         all.add(new GroupFeature(
@@ -503,6 +516,7 @@ final class RingFeatures {
                         parts.locks(),
                         filters,
                         this::counts,
+                        this::nextMessages,
                         archive,
                         retention,
                         parts.transactions(),

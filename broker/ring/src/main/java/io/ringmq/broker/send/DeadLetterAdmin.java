@@ -256,7 +256,7 @@ final class DeadLetterAdmin {
      * Checks that the target has a queue. Without one, the ring would mark the messages and drop their copies, or skip
      * every batch.
      */
-    private static void requireUsable(TopicResolver.ResolvedTopic target) {
+    static void requireUsable(TopicResolver.ResolvedTopic target) {
         SendBackOperation.requireWritable(target);
         if (target.config().queues() == 0) {
             throw new RefusedException(

@@ -182,7 +182,8 @@ final class SendBackOperation implements Operation<SendBackRequest, Done> {
         return MessageProperties.without(rest, PropertyNames.ORIGIN_GROUP);
     }
 
-    private static String properties(WireMessage original, int delayLevel) {
+    /** Returns the properties of a copy for a delay level, or with 0 for the dead letters. */
+    static String properties(WireMessage original, int delayLevel) {
         // Release 0.1.0 stored any origin properties that a producer sent.
         boolean retried = TopicNames.isRetry(original.topic()) || TopicNames.isDeadLetter(original.topic());
         String properties = retried ? original.properties() : withoutOrigin(original.properties());

@@ -225,6 +225,9 @@ public final class RecordType {
     /** Keeps the needed messages of lite topics, so that their parent's start can pass them; see {@code LiteCommand}. */
     public static final byte LITE_KEEP = 77;
 
+    /** Moves a group past its first unfinished message of a lite topic, and guards the following dead letter. */
+    public static final byte LITE_PARK = 78;
+
     /** The position of the message in the payload of TIMED_MESSAGE. */
     public static final int TIMED_MESSAGE_POSITION = 1 + Long.BYTES + Long.BYTES;
 
@@ -256,8 +259,7 @@ public final class RecordType {
             case EXPIRE_MESSAGES, ADD_PACK, HOLD_LOG, RELEASE_PACKS -> FeatureLevel.LEVEL_4;
             case LITE_SUBSCRIBE, LITE_RESET, LITE_SWEEP, LITE_TAKE, LITE_SUSPEND, LITE_RELEASE -> FeatureLevel.LEVEL_5;
             case TRIM_QUEUES, RELEASE_LOG, NOTE_READERS, DISMISS_LOSSES, LITE_KEEP -> FeatureLevel.LEVEL_6;
-            case MARK_TOPIC, HINT_USER -> FeatureLevel.LEVEL_6;
-            case WATCH_GROUP -> FeatureLevel.LEVEL_6;
+            case LITE_PARK, MARK_TOPIC, HINT_USER, WATCH_GROUP -> FeatureLevel.LEVEL_6;
             default -> FeatureLevel.LATEST;
         };
     }

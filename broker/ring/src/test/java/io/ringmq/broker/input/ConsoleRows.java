@@ -10,6 +10,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.MessageFacts;
+import io.ringmq.server.explain.Parking;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.inspect.Queries.BrowseQuery;
 import io.ringmq.server.inspect.Queries.GroupQuery;
@@ -102,6 +103,12 @@ final class ConsoleRows {
                         .numbers("untilMs"),
                 row(RequestCode.HANDLE_DEAD_LETTERS, new HandleDeadLettersHeader("g", true, 3))
                         .numbers("untilMs"),
+                new BadInputRow(
+                                RequestCode.PARK_MESSAGE,
+                                RecordJson.fields(new Parking.Request("nobody-made-it", BadInputRows.TOPIC, 0, 3)))
+                        .required("consumerGroup", "topic", "queueId", "offset")
+                        .numbers("queueId", "offset")
+                        .refused(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "no group"),
                 row(RequestCode.DISMISS_DEAD_LETTER, new DeadLetterHeader("g", 3))
                         .refused(ResponseCode.QUERY_NOT_FOUND, "3"),
                 row(RequestCode.RESEND_DEAD_LETTER, new DeadLetterHeader("g", 3))

@@ -5,12 +5,14 @@ import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.body.ClientBodies.LockBatchBody;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumerData;
 import io.ringmq.remoting.body.HeartbeatBodies.HeartbeatBody;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
+import io.ringmq.remoting.body.MessageQueue;
 import io.ringmq.remoting.cluster.Rings;
 import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
 import io.ringmq.remoting.header.PullHeaders.PullMessageHeader;
@@ -92,6 +94,13 @@ final class ExplainedRing implements AutoCloseable {
         ring.handle(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
                         new ConsumerSendMessageBackHeader(position, group, delayLevel, null, "t", false, 16))
+                .response(ResponseCode.SUCCESS);
+    }
+
+    void lock(String group, String clientId, int queue) {
+        LockBatchBody body =
+                new LockBatchBody(group, clientId, false, List.of(new MessageQueue("t", InMemoryRings.RING, queue)));
+        ring.handle(Command.request(RequestCode.LOCK_BATCH_MQ, Map.of()).withBody(body.encode()))
                 .response(ResponseCode.SUCCESS);
     }
 

@@ -72,6 +72,9 @@ class LiteVerdictTest {
         assertEquals(List.of("lite-blocked"), codes());
         assertEquals(
                 "ringmq lite reset agents chat a --to 2",
+                explain().findings().get(0).discardCommand());
+        assertEquals(
+                "ringmq group park agents chat --ring ring-0 --queue 0 --offset 2",
                 explain().findings().get(0).command());
     }
 

@@ -82,10 +82,8 @@ final class RandomLiteLog {
         results.add(applied);
         for (int i = 0; i < records.size(); i++) {
             LitePopCommand.Take take = takes.remove(records.get(i));
-            if (take != null) {
-                ((LitePopCommand.Taken) applied.get(i))
-                        .parts()
-                        .forEach(part -> part.ifPresent(begun -> remember(take, begun)));
+            if (take != null && applied.get(i) instanceof LitePopCommand.Taken taken) {
+                taken.parts().forEach(part -> part.ifPresent(begun -> remember(take, begun)));
             }
         }
     }
@@ -170,7 +168,9 @@ final class RandomLiteLog {
         long position = random.nextLong(state.shared().maxOffset(parent.name(), 0) + 1);
         Start start = new Start(any(List.of(Start.Kind.values())), random.nextInt(6));
         Action action = random.nextBoolean() ? Action.ADD : any(List.of(Action.values()));
-        return switch (random.nextInt(12)) {
+        boolean mayPark = state.shared().featureLevel() >= FeatureLevel.LEVEL_6;
+        return switch (random.nextInt(mayPark ? 14 : 12)) {
+            case 12, 13 -> new LiteCommand.Park(parent.id(), group.name(), any(NAMES), position).toRecord();
             case 0 -> Records.resetOffsets(List.of(new OffsetCommit(group.name(), parent.name(), 0, position)));
             case 1 -> new LiteCommand.Reset(parent.id(), group.name(), any(NAMES), start).toRecord();
             case 2 -> new LiteCommand.Sweep(parent.name(), parent.id(), 0, 0, parent.lastChange, NAMES).toRecord();

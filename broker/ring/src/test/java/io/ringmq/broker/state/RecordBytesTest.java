@@ -247,6 +247,10 @@ class RecordBytesTest {
         var part = new LiteCommand.Keep.Part("a", 5, List.of(new QueueEntry(6, 7, 8, -1, 9)));
         return List.of(
                 new Sample(
+                        RecordType.LITE_PARK,
+                        "01000000020001670001610000000000000005",
+                        new LiteCommand.Park(2, "g", "a", 5).toRecord()),
+                new Sample(
                         RecordType.LITE_KEEP,
                         "01000174000000020100000000000000030000000000000004000000010001610000000000000005000000010c0e100112",
                         new LiteCommand.Keep("t", 2, LiteCommand.Keep.Step.CONTINUE, 3, 4, List.of(part)).toRecord()),

@@ -9,6 +9,7 @@ import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
@@ -38,6 +39,8 @@ final class LiteGenerators {
                         .withPriorityPatterns(LoadPattern.SWARM),
                 of("lite-removals", sync, USE, d -> sync(d, CLIENT, "remove", newNames(d))),
                 of("lite-reset", RequestCode.RESET_LITE_TOPIC, USE, LiteGenerators::reset),
+                of("lite-park", RequestCode.PARK_MESSAGE, USE, LiteGenerators::park)
+                        .orResponse(ResponseCode.INVALID_PARAMETER, "does not"),
                 of("lite-list", RequestCode.LIST_LITE_TOPICS, SURVEY, d -> query(d, ""))
                         .withPriorityPatterns(LoadPattern.SLOW_READING),
                 of("lite-broker", RequestCode.GET_BROKER_LITE_INFO, SURVEY, d -> d.request()),
@@ -110,6 +113,10 @@ final class LiteGenerators {
 
     private static Command reset(GeneratorContext d) {
         return d.request("consumerGroup", GROUP, "topic", PARENT, "liteTopic", NAME, "offset", d.next() % 2);
+    }
+
+    private static Command park(GeneratorContext d) {
+        return d.request("consumerGroup", GROUP, "topic", PARENT, "queueId", 0, "offset", 0);
     }
 
     /** A server ignores the fields that it does not need, so all queries share them. */

@@ -2,6 +2,7 @@ package io.ringmq.cli.admin;
 
 import io.ringmq.cli.explain.ClusterOption;
 import io.ringmq.cli.explain.Explanations;
+import io.ringmq.cli.explain.ParkCommand;
 import io.ringmq.cli.session.CliException;
 import io.ringmq.cli.session.Confirmation;
 import io.ringmq.cli.session.Session;
@@ -107,6 +108,17 @@ public final class GroupCommand {
         Explanation explanation = cluster.run(session, "group", rings -> GroupExplainer.explain(rings, name, true));
         new Explanations(session.output()).print(explanation, allQueues);
         return explanation.healthy() ? 0 : CliException.NOT_YET;
+    }
+
+    @Command(
+            name = "park",
+            description = "Move the message that blocks an ordered queue or a lite topic to the dead letters.",
+            footer = {
+                "",
+                "'ringmq group explain GROUP' prints this command. It changes nothing unless the group stands at that message."
+            })
+    void park(@Mixin ParkCommand command) throws IOException {
+        command.run(session);
     }
 
     @Command(name = "history", description = "Show the rate and the lag of a group in the last hour.")

@@ -91,6 +91,10 @@ public final class Explanations {
         if (finding.command() != null) {
             output.line("    " + finding.command());
         }
+        if (finding.discardCommand() != null) {
+            output.line("  To discard the message instead:");
+            output.line("    " + finding.discardCommand());
+        }
     }
 
     private void noteUnreachable(List<String> problems) {

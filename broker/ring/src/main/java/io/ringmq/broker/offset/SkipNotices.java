@@ -1,0 +1,29 @@
+package io.ringmq.broker.offset;
+
+import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.GroupMember;
+import io.ringmq.broker.lock.LockView;
+import io.ringmq.broker.lock.QueueLock;
+import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.remoting.body.MessageQueue;
+
+/**
+ * Tells an ordered stock consumer that an operator has moved its queue past a message. Such a consumer learns of a reset
+ * from its next pull, but it does not pull while its buffer is full, and a pull at the new offset looks as if it knew.
+ */
+public record SkipNotices(RingServices ring, LockView locks, ConsumerGroups consumers) {
+    /** Notifies the owner of the queue's lock, unless a waiting pull of it reveals the reset. Does not block. */
+    public void skipped(OffsetCommit reset) {
+        String group = reset.group();
+        QueueLock lock = locks.lock(group, reset.topic(), reset.queueId());
+        GroupMember owner = lock == null ? null : consumers.members(group).get(lock.owner());
+        long end = ring.view().maxOffset(reset.topic(), reset.queueId());
+        boolean pullReveals = reset.offset() < end
+                && ring.traffic().consumers().pullerOf(group, reset.topic(), reset.queueId(), end - 1) != null;
+        if (owner != null && !pullReveals) {
+            MessageQueue queue = new MessageQueue(reset.topic(), ring.identity().ringName(), reset.queueId());
+            owner.endpoint().resetOffset(group, queue, reset.offset(), owner.language());
+        }
+    }
+}
