@@ -4,15 +4,20 @@ import { named, say, t } from "../i18n/text";
 import { href } from "../route";
 import { TONES } from "./findings";
 import { Badge, Notice } from "./layout";
+import { Park } from "./park";
 
 /** Shows the evidence of a finding, and what to do about it. */
-export const Cure = ({ stack, cure, command }: Diagnosis) => (
-  <>
-    {stack && <pre>{stack}</pre>}
-    {cure && <p>{say(cure)}</p>}
-    {command && <pre class="command">{command}</pre>}
-  </>
-);
+export function Cure(finding: Diagnosis) {
+  const { stack, cure, command } = finding;
+  return (
+    <>
+      {stack && <pre>{stack}</pre>}
+      {cure && <p>{say(cure)}</p>}
+      {command && <pre class="command">{command}</pre>}
+      <Park {...finding} />
+    </>
+  );
+}
 
 /** A list of findings. With `linked`, a finding about a group links to its page. */
 export const Diagnoses = ({ findings, linked }: { findings: Diagnosis[]; linked?: boolean }) => (

@@ -76,6 +76,8 @@ export const zhReasons: Record<string, string> = {
   "lite-resend": "此消费组消费轻量主题，没有重试主题。请把消息重新发送到其轻量主题。",
   "not-waiting": "该消息已到投递时间，无法撤回。",
   "already-handled": "这条死信已被重发或忽略。",
+  "not-blocking": "位点 {offset} 的消息已不再阻塞消费组 {group}。",
+  "group-moved": "该消费组的进度刚刚发生变化，请重新查看诊断结论。",
   "no-mark": "无法再标记更多死信，请先处理最早的死信。",
   "more-losses": "该消费组此后又丢失了消息，请重新查看。",
   "loses-majority": "如果 {stopped} 停止，{affected} 将失去多数派。",

@@ -60,6 +60,9 @@ export const zh = {
   "Lost messages: {n}. The rings forget this loss, and its findings and alerts end. The messages do not come back.":
     "丢失的消息：{n} 条。复制环将删除此记录，相关的诊断和告警随之结束。这些消息不会恢复。",
   "M counts minutes, not months.": "M 表示分钟，而不是月。",
+  "Message {message} is a dead letter.": "消息 {message} 已移入死信。",
+  "Message {message} is a dead letter. Its batch is delivered again ({n}), so restart the consumer that still has it.":
+    "消息 {message} 已移入死信。同一批的 {n} 条消息将重新投递，请重启仍持有它们的消费者。",
   minutes: "分钟",
   "Minutes until an idle lite topic is deleted": "空闲的轻量主题多少分钟后删除",
   "Nothing was done, because things have changed. This is what is true now.":
@@ -67,6 +70,7 @@ export const zh = {
   "open dead letters": "未处理的死信",
   "Open dead letters of group {group}: {n}": "消费组 {group} 未处理的死信：{n} 条",
   "Order of keys": "键的顺序",
+  "Park the message": "移入死信",
   Quotas: "配额",
   "Read by no group: {n} in {topic}": "没有消费组读取：{topic} 中 {n} 条",
   "Refused requests": "被拒绝的请求",
@@ -76,6 +80,8 @@ export const zh = {
   "Signed in as {name}": "登录身份：{name}",
   "The key {key} already exists.": "键 {key} 已存在。",
   "The limits of {name} are lifted in all rings.": "{name} 在所有复制环中的限额都将解除。",
+  "The message at offset {offset} of {topic} {ring} / {queue} moves to the dead letters of {group}, and the messages after it are delivered before it.":
+    "{topic} {ring} / {queue} 中位点 {offset} 的消息将移入 {group} 的死信，其后的消息会先于它投递。",
   "The message has been delivered to its queue.": "该消息已投递到其队列。",
   "The message is in no queue: it was recalled, or retention has deleted it.":
     "该消息不在任何队列中：它已被撤回，或已因保留时间到期而被删除。",

@@ -156,4 +156,27 @@ class ConsoleExplanationsIT {
                 .map(pointer -> json.at(pointer).asText())
                 .toList();
     }
+
+    /** A queue must stand for a while before it counts as blocked. */
+    @Test
+    @LongRun
+    void aPoisonMessageIsParkedFromItsVerdict() {
+        admin.post("actions/create-topic", "{'name':'steps','queues':1}");
+        List.of("poison", "next")
+                .forEach(body -> admin.post("actions/send", "{'topic':'steps','body':'%s'}".formatted(body)));
+        try (Chromium chromium = new Chromium();
+                ConsoleTab tab = chromium.tab(node.origin());
+                PushConsumer consumer = node.consumerOf("stepper", "steps", "*")
+                        .ordered()
+                        .listener(message ->
+                                message.text().equals("poison") ? ConsumeOutcome.RETRY_LATER : ConsumeOutcome.CONSUMED)
+                        .start()) {
+            tab.open("groups/stepper");
+            tab.logIn("admin", GuardedNode.SECRET);
+            tab.press("Park the message");
+            assertTrue(tab.confirm("offset 0 of steps", "Park the message", "is a dead letter."));
+            admin.until("dead-letters?group=stepper", "/items/0/body/text", "poison");
+            admin.until("group?name=stepper", "/group/lag", 0);
+        }
+    }
 }

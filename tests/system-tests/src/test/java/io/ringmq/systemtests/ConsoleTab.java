@@ -10,6 +10,7 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.WaitForSelectorState;
 import io.ringmq.cluster.process.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +69,13 @@ final class ConsoleTab implements AutoCloseable {
         field("Admin key").fill(Files.readString(adminKeyFile).strip());
         press("Log in");
         assertThat(named(AriaRole.BUTTON, "Log out")).isVisible();
+    }
+
+    void logIn(String user, String secret) {
+        field("User").fill(user);
+        field("Secret").fill(secret);
+        press("Log in");
+        page.locator("nav").first().waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.ATTACHED));
     }
 
     Locator main() {

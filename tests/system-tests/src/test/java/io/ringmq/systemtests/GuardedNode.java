@@ -3,6 +3,7 @@ package io.ringmq.systemtests;
 import io.ringmq.client.admin.Admin;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
+import io.ringmq.client.consumer.PushConsumerBuilder;
 import io.ringmq.client.consumer.StartPosition;
 import io.ringmq.client.transaction.Decision;
 import io.ringmq.client.transaction.TransactionalProducer;
@@ -101,15 +102,19 @@ final class GuardedNode implements AutoCloseable {
 
     /** Starts a consumer whose every failure produces a dead letter. */
     PushConsumer consumer(String group, String topic, String tags, Function<String, ConsumeOutcome> listener) {
+        return consumerOf(group, topic, tags)
+                .maxReconsumeTimes(0)
+                .listener(message -> listener.apply(message.text()))
+                .start();
+    }
+
+    PushConsumerBuilder consumerOf(String group, String topic, String tags) {
         return PushConsumer.builder()
                 .nameservers("127.0.0.1:" + port)
                 .credentials(Credentials.of("admin", SECRET))
                 .group(group)
                 .subscribe(topic, tags)
-                .startAt(StartPosition.EARLIEST)
-                .maxReconsumeTimes(0)
-                .listener(message -> listener.apply(message.text()))
-                .start();
+                .startAt(StartPosition.EARLIEST);
     }
 
     TransactionalProducer undecided(String group) {

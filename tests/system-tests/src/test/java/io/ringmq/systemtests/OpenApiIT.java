@@ -149,6 +149,8 @@ class OpenApiIT {
 
     private void topicsAndGroups() {
         api.having("POST /actions/reset-offsets", "{'group':'billing','topic':'orders','to':'earliest'}", "/queues/0");
+        api.having("GET /reset-preview", "{'group':'billing','topic':'orders','to':'latest'}", "/queues/0");
+        api.call("POST /actions/park", "{'group':'billing','topic':'orders','ring':'ring-0','queue':0,'offset':'0'}");
         api.call("POST /actions/change-topic", "{'name':'orders','deduplication':true,'readQueues':2}");
         api.call("POST /actions/change-group", "{'name':'billing','broadcast':false}");
         for (String kind : List.of("topic", "group")) {
@@ -181,6 +183,7 @@ class OpenApiIT {
         api.call("POST /actions/create-user", "{'name':'ada','secret':'a long secret'}");
         api.call("POST /session", "{'user':'ada','secret':'a long secret'}");
         api.call("DELETE /session", "{}");
+        api.having("GET /session/routes", "{'topic':'orders'}", "/routes/0");
         assertEquals(
                 "basic", api.call("GET /session", "{}").path("authenticatedBy").asText());
         api.call("POST /actions/change-user", "{'name':'ada','enabled':false}");
@@ -196,6 +199,7 @@ class OpenApiIT {
 
     private void cluster() {
         api.having("GET /rings", "{}", "/rings/0/elections/0");
+        api.having("GET /ring/names", "{}", "/0");
         api.having("GET /settings", "{}", "/settings/0/values/0");
         api.call("POST /actions/change-setting", "{'key':'fileReservedTime','value':'48'}");
         api.having("GET /overview", "{}", "/history/0");

@@ -20,6 +20,7 @@ import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
 import io.ringmq.remoting.cluster.StorageRules;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.History;
+import io.ringmq.server.explain.Parking;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Story;
 import io.ringmq.server.inspect.ListRow.GroupRow;
@@ -324,6 +325,12 @@ final class ApiRoutes {
                 DeadLetterEndpoints::export);
         changeAvailable("resend", "Resend dead letters", "group messages:messages", results, actions::resend);
         changeAvailable("dismiss", "Dismiss dead letters", "group messages:messages", results, actions::dismiss);
+        changeAvailable(
+                "park",
+                "Park a message that blocks a group",
+                "group topic ring queue:integer offset:int64",
+                json(Parking.Result.class),
+                ExplainEndpoints::park);
         change("resend-all", "Resend all open dead letters", all, progress, actions::resendAll);
         change("dismiss-all", "Dismiss all open dead letters", all, progress, actions::dismissAll);
     }

@@ -13,6 +13,7 @@ import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.LiteTopicRequests;
 import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.Parking;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Story;
 import io.ringmq.server.http.HttpResponse;
@@ -30,6 +31,18 @@ final class ExplainEndpoints {
 
     static Explanation group(RequestScopedClient client, Parameters params) {
         return answer(client, "group", () -> GroupExplainer.explain(client.allRings(), params.text("name"), true));
+    }
+
+    /** Parks the message that a finding has named. The ring refuses if the group no longer stands at it. */
+    static Parking.Result park(RequestScopedClient client, Parameters params) {
+        String group = params.group("group");
+        Parking.Blocker message = new Parking.Blocker(
+                params.text("ring"),
+                params.text("topic"),
+                (int) params.number("queue", 0, Integer.MAX_VALUE),
+                params.number("offset", 0, Long.MAX_VALUE));
+        client.requireLeaders(List.of(client.topology().ring(message.ring()).name()));
+        return answer(client, "group", () -> Parking.park(client.rings(), group, message));
     }
 
     static Story story(RequestScopedClient client, Parameters params) {

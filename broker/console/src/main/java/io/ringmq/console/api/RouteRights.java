@@ -50,6 +50,7 @@ record RouteRights(boolean superUser, List<Need> needs) {
             Create Group:{name}, Get Group:{name} = POST create-group, POST change-group
             Delete Group:{name} = POST delete-group
             Update Group:{group} = POST resend, POST dismiss, POST resend-all, POST dismiss-all
+            Update Group:{group}, Sub Topic:{topic} = POST park
             Update Group:{group}, Update Topic:{topic} = GET reset-preview, POST reset-offsets
             """;
 

@@ -91,6 +91,8 @@ enum Reason {
     LITE_RESEND("consumes lite topics, which have no retry topic"),
     NOT_WAITING("timestamp invalid"),
     ALREADY_HANDLED("this dead letter has been resent or dismissed already"),
+    NOT_BLOCKING("the message at offset {offset} does not block group {group}"),
+    GROUP_MOVED("the group has just moved"),
     NO_MARK("the ring has no capacity to mark this dead letter"),
     MORE_LOSSES("has lost further messages since then"),
     LOSES_MAJORITY("{affected} would be left without a majority if {stopped} stops"),
