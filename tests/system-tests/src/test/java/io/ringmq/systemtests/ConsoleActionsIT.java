@@ -28,7 +28,7 @@ class ConsoleActionsIT {
 
     private final ApiClient admin = node.admin();
 
-    /** A user who may change something else, so that the refusal comes from the ring. */
+    /** A user who may change something else, so that the refusal depends on the resource. */
     private final ApiClient unauthorized = node.user("stranger", "All Topic:elsewhere");
 
     @Test
@@ -153,7 +153,7 @@ class ConsoleActionsIT {
         act(admin, "delete-policy", "{'user':'ada','resource':'Cluster:*'}");
         ada.error("GET", "settings", "", "forbidden");
         act(admin, "change-user", "{'name':'ada','secret':'another secret','keepSecret':true}");
-        ada.get("rings");
+        ada.get("topics");
         admin.post("actions/change-user", "{'name':'ada','secret':'another secret'}");
         ada.error("GET", "rings", "", "login-required");
         act(admin, "delete-user", "{'name':'ada'}");
@@ -239,9 +239,11 @@ class ConsoleActionsIT {
             mended.set(true);
             JsonNode letters = user.get("dead-letters?group=post").path("items");
             assertEquals("mail", letters.at("/0/properties/RETRY_TOPIC").asText());
-            assertEquals(
-                    "forbidden",
-                    handle(unauthorized, "dismiss", letters.get(1)).path("code").asText());
+            unauthorized.error(
+                    "POST",
+                    "actions/dismiss",
+                    "{'group':'post','messages':[{'ring':'ring-0','position':1}]}",
+                    "forbidden");
             assertTrue(handle(user, "dismiss", letters.get(1)).isNull());
             assertTrue(handle(user, "resend", letters.get(2)).isNull());
             assertEquals(

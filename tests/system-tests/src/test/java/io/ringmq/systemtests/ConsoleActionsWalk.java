@@ -60,11 +60,11 @@ final class ConsoleActionsWalk {
     private void as(String user, Consumer<ConsoleTab> steps) {
         try (ConsoleTab tab = chromium.tab(node.origin())) {
             tab.page().setViewportSize(1366, 768);
-            tab.open("rings");
+            tab.open("");
             tab.field("User").fill(user);
             tab.field("Secret").fill(GuardedNode.SECRET);
             tab.press("Log in");
-            tab.sees("leads in term");
+            tab.sees("Highest lag");
             steps.accept(tab);
         }
     }
@@ -241,6 +241,7 @@ final class ConsoleActionsWalk {
         for (String route :
                 List.of("topics", "topics/shop", "groups/till", "dead-letters/till", "settings?live=true")) {
             tab.reload(route);
+            tab.settle();
             assertThat(tab.main().locator("tbody tr").first()).isVisible();
             assertThat(tab.main()
                             .getByRole(AriaRole.BUTTON)
@@ -248,7 +249,7 @@ final class ConsoleActionsWalk {
                                     .setHasText(Pattern.compile("Create|Change|Delete|Send|Resend|Dismiss"))))
                     .hasCount(0);
         }
-        tab.follow("Users");
+        tab.open("users");
         tab.sees("Only super users");
         tab.inspect("users-forbidden");
     }
@@ -259,14 +260,7 @@ final class ConsoleActionsWalk {
             tab.reload(route);
             tab.sees(FORBIDDEN);
         }
-        tab.press("Send a message");
-        field(tab, "Body").fill("x");
-        commit(tab, "Send", "Pub");
-        tab.inspect("send-forbidden");
-        tab.reload("dead-letters/till");
-        tab.press("Dismiss all");
-        assertThat(tab.dialog()).containsText(FORBIDDEN);
-        tab.inspect("dead-letters-forbidden");
+        tab.inspect("topic-forbidden");
     }
 
     private void settings(ConsoleTab tab) {
@@ -287,7 +281,7 @@ final class ConsoleActionsWalk {
     }
 
     private void deadLetters(ConsoleTab tab) {
-        tab.open("dead-letters/till");
+        tab.open("dead-letters/till?handled=true");
         Locator rows = tab.rows("Messages");
         rows.nth(1).getByRole(AriaRole.CHECKBOX).check();
         tab.press("Dismiss");
@@ -304,9 +298,9 @@ final class ConsoleActionsWalk {
         assertThat(tab.fact("Open dead letters")).hasText("0");
         tab.inspect("dead-letters-all");
         close(tab);
-        tab.sees("No dead letter is open.");
-        tab.field("Include resent and dismissed").check();
         assertThat(rows).hasCount(4);
+        tab.field("Include resent and dismissed").uncheck();
+        tab.sees("No dead letter is open.");
         tab.press("中文");
         tab.press("全部忽略");
         tab.inspect("dead-letters-chinese");

@@ -36,7 +36,7 @@ class ConsoleLoginIT {
             tab.inspect("login");
 
             logIn(tab, Credentials.read(spec.security().userFile()));
-            tab.sees("leads in term");
+            tab.sees("lacks the right Get on Cluster");
             assertThat(tab.named(AriaRole.BUTTON, "Transfer leadership")).isHidden();
             aConsumerSeesItsTopicsAndGroups(tab);
             tab.ask(() -> tab.reload("settings"), "You may not do this");
@@ -47,6 +47,7 @@ class ConsoleLoginIT {
             assertThat(tab.named(AriaRole.BUTTON, "Transfer leadership")).isVisible();
             tab.page().context().clearCookies();
             assertThat(tab.field("Secret")).isVisible();
+            tab.sees("Your session has ended.");
         }
     }
 
@@ -87,7 +88,7 @@ class ConsoleLoginIT {
         person.error("POST", "session", "{'user':'admin','secret':'guessed'}", "login-failed");
         person.post("session", credentials(guarded.spec().security().userFile()));
         assertEquals(List.of(), person.get("messages/tail?topic=t").findValuesAsText("text"));
-        List.of("settings", "timers").forEach(target -> person.error("GET", target, "", "forbidden"));
+        List.of("rings", "settings", "timers").forEach(target -> person.error("GET", target, "", "forbidden"));
         person.error("POST", "actions/reset-offsets", "{'group':'g','topic':'t','to':'latest'}", "forbidden");
         person.error("POST", "actions/transfer-leader", "{'ring':'ring-0','to':'n2'}", "forbidden");
         person.until("topics", "/items/0/name", "t");

@@ -344,6 +344,7 @@ class ConsolePagesIT {
         String csv = tab.download("Export CSV");
         assertTrue(csv.contains("\"'" + MARKUP + "\""), csv);
         tab.rows("Messages").getByRole(AriaRole.CHECKBOX).first().check();
+        tab.field("Include resent and dismissed").check();
         tab.act(() -> tab.press("Resend"), "to group post only", "Resend", "Resent: 1 of 1.");
         CompletableFuture<String> again = new CompletableFuture<>();
         try (PushConsumer consumer = consumer("post", "mail", message -> {
@@ -394,7 +395,7 @@ class ConsolePagesIT {
         tab.ask(() -> tab.reload("groups/<i>"), "There is no group <i>.");
         tab.ask(() -> tab.reload("rings/<i>"), "No ring <i> is known.");
         tab.ask(() -> tab.reload("topics?offset=minus"), "Parameter offset");
-        tab.ask(() -> tab.reload("messages?by=id&id=<i>"), "Parameter ");
+        tab.ask(() -> tab.reload("messages?by=id&id=<i>"), "Topic: is needed");
         tab.inspect("bad-id");
     }
 
@@ -467,7 +468,7 @@ class ConsolePagesIT {
                     tab.page()
                             .evaluate(
                                     "performance.getEntriesByType('resource').filter(r => r.name.includes('/api/'))"
-                                            + ".filter(r => r.decodedBodySize > 20000 || !/session$|topics[?]/.test(r.name)).map(r => r.name)"),
+                                            + ".filter(r => r.decodedBodySize > 20000 || !/session(.routes)?$|topics[?]/.test(r.name)).map(r => r.name)"),
                     "large requests, or requests for single rows");
         }
     }

@@ -67,11 +67,11 @@ record ExplanationsWalk(Chromium chromium, GuardedNode node) {
 
     private ConsoleTab logIn(String user) {
         ConsoleTab tab = chromium.tab(node.origin());
-        tab.open("rings");
+        tab.open("");
         tab.field("User").fill(user);
         tab.field("Secret").fill(GuardedNode.SECRET);
         tab.press("Log in");
-        tab.sees("leads in term");
+        tab.sees("Highest lag");
         return tab;
     }
 

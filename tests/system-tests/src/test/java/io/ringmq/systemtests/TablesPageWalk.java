@@ -81,9 +81,10 @@ record TablesPageWalk(ConsoleTab tab, String nameserver) {
         tab.press("Edit");
         assertThat(tab.field("Time to live in seconds")).not().isEmpty();
         config.put(KEY, "theirs");
-        save("Save", "has version 64, not 61");
+        tab.press("Save");
+        assertThat(tab.dialog()).containsText("This is what is true now.");
+        assertThat(tab.dialog().locator(tab.field("Value"))).hasValue("theirs");
         assertThat(tab.fact("Version")).hasText("64");
-        tab.press("Edit");
         tab.dialog().locator(tab.field("Value")).fill("two\nlines");
         save("Save", "Stored as version 65.");
         assertEquals("two\nlines", config.get(KEY).map(Entry::text).orElseThrow());
