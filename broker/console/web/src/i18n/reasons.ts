@@ -69,6 +69,7 @@ export const zhReasons: Record<string, string> = {
   "old-ring": "该复制环升级后才能执行此操作。",
   "other-resize": "此节点正在调整另一个主题的队列，请一分钟后重试。",
   "sends-forbidden": "此主题已禁止发送。",
+  "topic-full": "此主题已达到 {limit} 的大小上限。请让消费组消费完消息、清空主题，或提高上限。",
   "unknown-queue": "此主题没有可写的队列 {queue}。",
   "delay-too-long": "延迟最多为 {maxMs}。",
   "lite-needed": "这是轻量主题的父主题，每条消息都必须指定轻量主题。",

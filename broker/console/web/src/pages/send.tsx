@@ -1,4 +1,4 @@
-import type { ComponentChildren as Children } from "preact";
+import type { ComponentChildren as Children, TargetedMouseEvent } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { Sent } from "../api/action-types";
 import { useAction } from "../api/hooks";
@@ -42,6 +42,12 @@ export function SendMessage({ topic }: { topic: string }) {
   function renew() {
     requestId.current = randomHex();
   }
+  function sendAgain({ detail, currentTarget }: TargetedMouseEvent<HTMLButtonElement>) {
+    // This button may appear under the second half of a double click on Send.
+    if (detail > 1) return;
+    renew();
+    currentTarget.form?.requestSubmit();
+  }
   return (
     <Form class="stack" onSubmit={submit} onInput={renew}>
       <TextArea label="Body" name="body" rows={5} required />
@@ -61,7 +67,7 @@ export function SendMessage({ topic }: { topic: string }) {
       )}
       {result && !running && !error && !unreadable && (
         <Stored topic={topic} {...result}>
-          <button type="submit" onClick={renew}>
+          <button type="button" onClick={sendAgain}>
             {t("Send it again")}
           </button>
         </Stored>

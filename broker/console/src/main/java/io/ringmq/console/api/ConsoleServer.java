@@ -286,8 +286,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
 
     private HttpResponse call(
             HttpRequest request, Route route, Principal account, Parameters params, Consumer<@Nullable Object> done) {
-        route.authorize(account, params);
-        RequestScopedClient client = new RequestScopedClient(cluster, account::onBehalf);
+        RequestScopedClient client = authorizedClient(route, account, params);
         Object data = preconditions.<@Nullable Object>run(
                 params,
                 (path, query) -> read(account, path, query),
@@ -311,8 +310,14 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private @Nullable Object read(Principal account, String path, Map<String, String> query) {
         Route route = Objects.requireNonNull(routes.at(PREFIX + path).get("GET"));
         Parameters params = Parameters.ofQuery(query, route.operation().parameterNames(), cluster.nowMs());
-        route.authorize(account, params);
-        return route.endpoint().invoke(new RequestScopedClient(cluster, account::onBehalf), params);
+        return route.endpoint().invoke(authorizedClient(route, account, params), params);
+    }
+
+    private RequestScopedClient authorizedClient(Route route, Principal account, Parameters params) {
+        RequestScopedClient client = new RequestScopedClient(cluster, account::onBehalf);
+        route.authorize(
+                account, params, () -> cluster.localNode().rings().keySet().containsAll(client.ringNames()));
+        return client;
     }
 
     /** Describes the rings that a read lacks, or that have not made a change. */

@@ -6,6 +6,7 @@ import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.server.access.Right;
 import io.ringmq.server.http.HttpResponse;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +26,23 @@ record Route(ApiOperation operation, Effect effect, RouteRights rights, Endpoint
         T invoke(RequestScopedClient client, Parameters params);
     }
 
-    /** Throws unless the caller may make this request. */
-    void authorize(Principal account, Parameters params) {
+    /**
+     * Throws unless the caller may make this request.
+     *
+     * @param hasAllRings whether this node has every ring. Otherwise another ring may grant a right on its own topics and
+     *     groups, so the rings decide on those
+     */
+    void authorize(Principal account, Parameters params, BooleanSupplier hasAllRings) {
         String refusal = refusalOfAny(account);
         if (refusal != null) {
             throw ApiException.forbidden(refusal);
         }
-        lacking(account, need -> params.text(need.parameter(), "")).ifPresent(right -> {
-            throw ApiException.forbidden(
-                    account.deny(operation.method() + " " + ApiRoutes.PREFIX + operation.path(), right));
-        });
+        lacking(account, need -> params.text(need.parameter(), ""))
+                .filter(right -> right.type() == Right.ResourceType.CLUSTER || hasAllRings.getAsBoolean())
+                .ifPresent(right -> {
+                    throw ApiException.forbidden(
+                            account.deny(operation.method() + " " + ApiRoutes.PREFIX + operation.path(), right));
+                });
     }
 
     /** Returns whether the caller may use this route on a topic and a group. An empty name stands for any. */

@@ -1,6 +1,7 @@
 package io.ringmq.console.api;
 
 import io.ringmq.remoting.access.Action;
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.access.Right;
 import io.ringmq.server.access.Right.ResourceType;
 import java.util.HashMap;
@@ -72,7 +73,9 @@ record RouteRights(boolean superUser, List<Need> needs) {
             if (type == ResourceType.CLUSTER) {
                 return new Right(type, Right.EVERY, anyOf);
             }
-            String name = value.isEmpty() ? "" : prefix + value;
+            // The endpoint says what is wrong with an invalid name.
+            boolean isName = TopicNames.isRetry(value) || TopicNames.reasonInvalid(value) == null;
+            String name = isName ? prefix + value : "";
             return type == ResourceType.TOPIC ? Right.onTopic(name, anyOf) : new Right(type, name, anyOf);
         }
     }

@@ -84,6 +84,7 @@ enum Reason {
     OLD_RING("cannot do this until it is upgraded"),
     OTHER_RESIZE("this node is changing the queues of another topic"),
     SENDS_FORBIDDEN("sending message is forbidden"),
+    TOPIC_FULL(" has reached its size limit of {limit}"),
     UNKNOWN_QUEUE("request queueId[{queue}] is illegal"),
     DELAY_TOO_LONG("the delay time should not be bigger than the max delay {maxMs}ms"),
     LITE_NEEDED("is a parent of lite topics, and each message must name one"),

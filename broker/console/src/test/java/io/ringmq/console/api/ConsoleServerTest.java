@@ -250,11 +250,12 @@ class ConsoleServerTest {
                 String required = path.getValue()
                         .at("/get/parameters")
                         .valueStream()
-                        .filter(other -> other.path("required").asBoolean())
+                        .filter(other -> other.path("required").asBoolean() && !other.equals(parameter))
                         .map(other -> "&" + other.path("name").asText() + "=1")
                         .collect(Collectors.joining());
                 for (JsonNode word : parameter.at("/schema/enum")) {
-                    String target = path.getKey().substring(1) + "?" + name + "=" + word.asText() + required;
+                    String target = path.getKey().substring(1) + "?" + name + "=" + word.asText() + required
+                            + (word.asText().equals("time") ? "&time=1" : "");
                     assertNotEquals(400, get(target).status(), target);
                     tried++;
                 }
