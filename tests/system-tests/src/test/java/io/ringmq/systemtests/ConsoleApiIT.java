@@ -29,9 +29,12 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -191,6 +194,42 @@ class ConsoleApiIT {
                 "messages/by-key?topic=x&key=k")) {
             api.error("GET", nothing, "", "not-found");
         }
+    }
+
+    @Test
+    @Order(2)
+    void aSearchByKeyIsPagedOverBothRings() {
+        cluster.createTopic("keyed", 1);
+        IntStream.range(0, 150)
+                .forEach(i -> send(i % 7 == 0 ? 1 : 0, "keyed", "m" + i, "KEYS\1k\2UNIQ_KEY\1AB" + i + "\2"));
+        List<String> found = new ArrayList<>();
+        for (String cursor = ""; cursor != null; ) {
+            JsonNode page = api.get("messages/by-key?topic=keyed&key=k&cursor=" + cursor);
+            found.addAll(bodies(page));
+            cursor = page.path("cursor").textValue();
+        }
+        assertEquals(List.of(150, 150), List.of(found.size(), Set.copyOf(found).size()));
+        assertEquals(List.of("m7"), bodies(api.get("messages/by-id?topic=keyed&id=ab7")));
+    }
+
+    @Test
+    @Order(2)
+    void aVersionCoversAllRingsAndIsValidOnEveryNode() {
+        api.post("actions/create-topic", "{'name':'shared','queues':1}");
+        ApiClient other = new ApiClient(cluster, 1);
+        Supplier<String> change = () -> "{'name':'shared','writable':false,'ifUnchanged':[%s]}"
+                .formatted(other.until("GET", "topic/config?name=shared", "", read -> read.has("version"))
+                        .get("version"));
+        String outdated = change.get();
+        api.post("actions/change-topic", "{'name':'shared','deduplication':true,'rings':['ring-1']}");
+        api.error("POST", "actions/change-topic", outdated, "changed");
+        assertEquals(
+                List.of("true", "true"), api.get("topic/config?name=shared").findValuesAsText("writable"));
+        assertTrue(api.post("actions/change-topic", change.get()).path("done").asBoolean());
+
+        api.error("POST", "actions/create-topic", "{'name':'parent','lite':true}", "bad-parameter");
+        api.post("actions/create-topic", "{'name':'parent','lite':true,'rings':['ring-1']}");
+        assertEquals(List.of("ring-1"), api.get("topic/config?name=parent").findValuesAsText("ring"));
     }
 
     @Test

@@ -259,7 +259,8 @@ class ConsoleDialogsIT {
 
         tab.press("Cancel");
         tab.open("settings?search=defaultTopicRetention");
-        tab.press(tab.row("Settings", "defaultTopicRetention"), "Change");
+        assertThat(tab.rows("Settings")).containsText("defaultTopicRetention");
+        tab.press("Change");
         tab.field("Value").fill("1d");
         assertThat(tab.dialog()).containsText("Older messages are deleted even if a group needs them");
         assertThat(tab.dialog()).containsText("Read by no group: 1 in unread");

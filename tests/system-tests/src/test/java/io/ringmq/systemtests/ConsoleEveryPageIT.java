@@ -224,6 +224,7 @@ class ConsoleEveryPageIT {
     }
 
     @Test
+    @LongRun
     void aLiteTopicListsItsOwnMessages() {
         try (ConsoleTab tab = logIn("admin")) {
             visit(tab, "topics?create=true");
@@ -328,6 +329,29 @@ class ConsoleEveryPageIT {
     }
 
     @Test
+    @LongRun
+    void aKeyKeepsItsExpiryWhileItsDialogIsOpen() {
+        post("create-table", "{'name':'leases'}");
+        post("put-key", "{'table':'leases','key':'k','text':'v','ttlMs':'1h'}");
+        long before =
+                admin.get("table/key?table=leases&key=k").path("expiresAt").asLong();
+        try (ConsoleTab tab = logIn("admin")) {
+            visit(tab, "tables/leases?key=k");
+            tab.press("Edit");
+            input(tab, "text").fill("w");
+            String request = tab.page()
+                    .waitForRequest("**/actions/put-key", () -> submit(tab))
+                    .postData();
+            assertTrue(request.contains("\"expiresAt\":" + before), request);
+            assertThat(tab.dialog()).containsText("Stored as version 2.");
+        }
+        assertEquals(
+                before,
+                admin.get("table/key?table=leases&key=k").path("expiresAt").asDouble(),
+                3_000);
+    }
+
+    @Test
     void nothingIsSentTwice() {
         post("create-topic", "{'name':'once','queues':1}");
         try (ConsoleTab tab = logIn("admin")) {
@@ -339,6 +363,9 @@ class ConsoleEveryPageIT {
                 tab.page().waitForResponse("**/actions/send", () -> submit(tab));
                 assertThat(tab.dialog()).containsText("at offset 0");
             }
+            tab.page()
+                    .waitForResponse("**/actions/send", () -> input(tab, "keys").press("Enter"));
+            assertThat(tab.dialog()).containsText("at offset 0");
             tab.press("Send it again");
             assertThat(tab.dialog()).containsText("at offset 1");
             assertEquals(
@@ -356,6 +383,7 @@ class ConsoleEveryPageIT {
     }
 
     @Test
+    @LongRun
     void aTimedMessageSaysWhatHasBecomeOfIt() {
         post("create-topic", "{'name':'timed','queues':1}");
         try (ConsoleTab tab = logIn("admin")) {
