@@ -128,4 +128,5 @@ export const zhSettings: Record<string, string> = {
     "每个复制环中等待复制的请求的最大字节数。超过后发送会以 SYSTEM_BUSY (2) 被拒绝。auto 表示随堆大小而定。",
   maxTransferCountOnMessageInMemory: "对原生客户端一次拉取的响应中最多包含的消息数。",
   maxTransferBytesOnMessageInMemory: "对原生客户端一次拉取的响应中消息的最大字节数，单条更大的消息除外。",
+  watchQueues: "原生 Push 消费者是否获得监视队列，从而在几秒内跟随新的主节点。",
 };
