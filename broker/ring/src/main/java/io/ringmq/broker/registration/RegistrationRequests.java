@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToIntFunction;
 import java.util.zip.CRC32;
 
@@ -46,7 +45,7 @@ final class RegistrationRequests {
      */
     private volatile long leadingTerm = NOT_LEADING;
 
-    private final AtomicReference<Set<Long>> silentFollowers = new AtomicReference<>(Set.of());
+    private volatile Set<Long> silentFollowers = Set.of();
 
     /** @param marks returns the flags of a topic that do not follow from its settings */
     RegistrationRequests(
@@ -63,13 +62,15 @@ final class RegistrationRequests {
     }
 
     void lead(long term) {
-        silentFollowers.set(Set.of());
+        silentFollowers = Set.of();
         leadingTerm = term;
     }
 
     /** Returns whether the ids have changed. */
     boolean setSilentFollowers(Set<Long> brokerIds) {
-        return !silentFollowers.getAndSet(brokerIds).equals(brokerIds);
+        boolean changed = !silentFollowers.equals(brokerIds);
+        silentFollowers = brokerIds;
+        return changed;
     }
 
     long leadingTerm() {
@@ -152,7 +153,7 @@ final class RegistrationRequests {
         Command named = RegistrationFields.ofNode(
                 identity.external()
                         .into(LeaderFields.lendingLastQueue(
-                                RegistrationFields.withSilentFollowers(request, silentFollowers.get()))),
+                                RegistrationFields.withSilentFollowers(request, silentFollowers))),
                 group.self().toString());
         // A new ring becomes a member together with its topics, which only its leader registers.
         Roster known = term == NOT_LEADING ? Roster.of(catalog.changedSettings()) : roster();
