@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -127,7 +128,7 @@ class ClusterInitIT {
                 logs.values().forEach(this::awaitTraffic);
                 String leader = leader();
                 long killedMs = await.clock().millis();
-                daemons.get(leader).kill();
+                Objects.requireNonNull(daemons.get(leader)).kill();
                 await.pause(AFTER_KILL);
                 logs.forEach((client, log) -> pausesMs(log, killedMs).forEach((work, ms) -> {
                     String result = "%s, %s: %d ms after the kill of %s".formatted(client, work, ms, leader);

@@ -67,6 +67,7 @@ class ConsoleEveryPageIT {
             "quotas",
             "settings?live=true"));
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation's library is not on the class path.
     private JsonNode post(String action, String body, Object... values) {
         return admin.post("actions/" + action, body.formatted(values));
     }
@@ -339,14 +340,14 @@ class ConsoleEveryPageIT {
             visit(tab, "tables/leases?key=k");
             tab.press("Edit");
             input(tab, "text").fill("w");
-            String request = tab.page()
+            String request = String.valueOf(tab.page()
                     .waitForRequest("**/actions/put-key", () -> submit(tab))
-                    .postData();
+                    .postData());
             assertTrue(request.contains("\"expiresAt\":" + before), request);
             assertThat(tab.dialog()).containsText("Stored as version 2.");
         }
         assertEquals(
-                before,
+                (double) before,
                 admin.get("table/key?table=leases&key=k").path("expiresAt").asDouble(),
                 3_000);
     }

@@ -116,7 +116,7 @@ public final class WatchingConsumer implements Workload {
                             model.routed(!watched.isEmpty());
                             watched.stream().distinct().forEach(this::use);
                         },
-                        cluster.scheduler::execute);
+                        cluster.scheduler);
     }
 
     private void use(BrokerData watched) {
