@@ -214,6 +214,9 @@ final class LiteRows {
                 batch.delete(Family.LITE, LiteKeys.message(parent.id(), topic.name(), offset));
             }
         }
+        if (start > topic.start && start == topic.end && remembersGroups()) {
+            topic.lastSendMs = 0;
+        }
         topic.start = start;
         topic.firstPosition = position;
     }
@@ -245,8 +248,10 @@ final class LiteRows {
     /** Derives the position and the readiness of each cursor, and removes the cursors that an empty lite topic does not need. */
     private void settle(LiteParent parent, LiteTopic before, LiteTopic after) {
         if (after.messages() == 0) {
-            after.cursors.removeIf(
-                    cursor -> cursor.queueId == 0 && cursor.subscribers.stream().allMatch(any -> any == cursor.group));
+            boolean remembers = remembersGroups() && after.lastSendMs != 0;
+            after.cursors.removeIf(cursor -> cursor.queueId == 0
+                    && cursor.subscribers.stream().allMatch(any -> any == cursor.group)
+                    && !(remembers && cursor.subscribers.isEmpty()));
         }
         for (Cursor cursor : after.cursors) {
             Cursor old = before.cursor(cursor.group);
@@ -260,6 +265,11 @@ final class LiteRows {
                 cursor.turn = parent.nextNumber();
             }
         }
+    }
+
+    /** Returns whether an empty lite topic keeps the cursor of a group whose subscriber has gone away. */
+    boolean remembersGroups() {
+        return retention.isActive();
     }
 
     private void updateKeys(StateBatch batch, LiteParent parent, LiteTopic before, LiteTopic after) {

@@ -277,6 +277,9 @@ public final class LiteState implements StatePart {
                     recordLosses(batch, parent, topic, first, start);
                 }
                 rows.trim(batch, parent, topic, start);
+                if (hasExpired && topic.messages() == 0 && rows.remembersGroups()) {
+                    topic.lastSendMs = 0;
+                }
                 return topic;
             });
         }

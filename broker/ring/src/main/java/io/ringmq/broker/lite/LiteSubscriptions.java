@@ -160,9 +160,25 @@ final class LiteSubscriptions {
         LiteGroup group = subscriber.group();
         boolean rewinds = command.action() == Action.REMOVE && group.settings.rewindsOnUnsubscribe();
         for (String name : command.names()) {
-            rows.change(batch, group.parent(), name, topic -> unsubscribe(batch, subscriber, topic, rewinds));
+            rows.change(batch, group.parent(), name, topic -> {
+                boolean wasSubscribed = unsubscribe(batch, subscriber, topic, rewinds);
+                if (wasSubscribed && topic.messages() == 0 && rows.remembersGroups()) {
+                    leaveEmpty(group, topic, command);
+                }
+                return wasSubscribed;
+            });
         }
         return new Subscribed(List.of(), null);
+    }
+
+    /** A client that goes away still wants the first message, unlike one that unsubscribes. */
+    private static void leaveEmpty(LiteGroup group, LiteTopic topic, Subscribe command) {
+        if (command.action() == Action.DROP) {
+            topic.lastSendMs = command.ringMs();
+        } else {
+            topic.cursors.removeIf(
+                    cursor -> cursor.group == group.number() && cursor.queueId == 0 && cursor.subscribers.isEmpty());
+        }
     }
 
     /** Returns whether there was a subscription. A batch in flight stays with its consumer until it ends. */

@@ -4,6 +4,7 @@ import io.ringmq.broker.lite.LiteCommand.Sweep;
 import io.ringmq.broker.proposal.DeadlineScheduler;
 import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.message.LiteTopics;
+import io.ringmq.store.record.ProposedRecord;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +25,12 @@ final class LiteSweep implements DeadlineScheduler.Source {
 
     /** With this pause, a million lite topics are walked every five minutes. */
     private static final int NAMES_PER_MS_OF_PAUSE = 4;
+
+    /** How long an empty lite topic remembers a group whose subscriber has gone away, if its parent sets no expiration. */
+    static final long REMEMBERED_MS = TimeUnit.DAYS.toMillis(3);
+
+    /** A parent is walked at least this often, to find those lite topics. */
+    private static final long MAX_PAUSE_MS = TimeUnit.HOURS.toMillis(1);
 
     private static final int PAGE_ROWS = 1_000;
 
@@ -50,6 +57,7 @@ final class LiteSweep implements DeadlineScheduler.Source {
 
         long firstPosition;
         long dueMs;
+        long beganMs;
 
         Walk(LiteParent parent) {
             this.parent = parent;
@@ -103,8 +111,10 @@ final class LiteSweep implements DeadlineScheduler.Source {
         long first = firstPosition(walk.parent);
         boolean isNeeded = walk.isUrgent()
                 || walk.after != null
+                || (walk.parent.bytes > 0 && nowMs - walk.beganMs >= MAX_PAUSE_MS)
                 || (walk.parent.names > 0 && (first > walk.firstPosition || walk.parent.expirationMinutes() > 0));
         walk.after = isNeeded ? "" : null;
+        walk.beganMs = isNeeded ? nowMs : walk.beganMs;
         walk.change = walk.parent.publishedChange;
         walk.firstPosition = first;
         walk.dueMs = isNeeded ? nowMs : nowMs + PERIOD_MS;
@@ -140,11 +150,27 @@ final class LiteSweep implements DeadlineScheduler.Source {
             walk.after = last;
             walk.dueMs = last == null ? nowMs + PERIOD_MS + parent.names / NAMES_PER_MS_OF_PAUSE : nowMs;
         };
-        if (names.isEmpty() && swept == 0) {
+        List<ProposedRecord> records = new ArrayList<>(forget(parent, page.subList(0, passed), nowMs));
+        if (!names.isEmpty() || swept != 0) {
+            records.add(new Sweep(parent.name(), parent.id(), first, expiredBeforeMs, swept, names).toRecord());
+        }
+        if (records.isEmpty()) {
             advance.run();
             return nothing();
         }
-        Sweep sweep = new Sweep(parent.name(), parent.id(), first, expiredBeforeMs, swept, names);
-        return new DeadlineScheduler.Round(List.of(sweep.toRecord()), results -> advance.run());
+        return new DeadlineScheduler.Round(records, results -> advance.run());
+    }
+
+    /** Returns the record, if any, that expires the lite topics whose first message has not come. One that overtakes it is too new to expire. */
+    private static List<ProposedRecord> forget(LiteParent parent, List<LiteTopic> topics, long nowMs) {
+        int minutes = parent.expirationMinutes();
+        long beforeMs = nowMs - (minutes == 0 ? REMEMBERED_MS : TimeUnit.MINUTES.toMillis(minutes));
+        List<String> names = topics.stream()
+                .filter(topic -> topic.awaitsFirstMessage() && topic.lastSendMs < beforeMs)
+                .map(LiteTopic::name)
+                .toList();
+        return names.isEmpty()
+                ? List.of()
+                : List.of(new Sweep(parent.name(), parent.id(), 0, beforeMs, 0, names).toRecord());
     }
 }

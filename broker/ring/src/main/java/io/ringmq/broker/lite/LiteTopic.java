@@ -33,7 +33,13 @@ public final class LiteTopic {
     long keptEnd;
 
     long firstPosition = Cursor.NONE;
+
+    /**
+     * The ring time of the last send. From level 6 on, a lite topic without messages has the time at which a subscriber last
+     * went away, and keeps the cursors without subscribers until that is 0.
+     */
     long lastSendMs;
+
     final List<Cursor> cursors = new ArrayList<>(1);
 
     LiteTopic(String name) {
@@ -83,6 +89,11 @@ public final class LiteTopic {
             count += cursor.subscribers.size() - (cursor.subscribers.contains(cursor.group) ? 1 : 0);
         }
         return count;
+    }
+
+    /** Returns whether the lite topic has no messages, and remembers a group whose subscribers have gone away. */
+    boolean awaitsFirstMessage() {
+        return messages() == 0 && lastSendMs != 0 && cursors.stream().anyMatch(cursor -> cursor.subscribers.isEmpty());
     }
 
     /** Returns the size that is charged to the budget. */

@@ -10,6 +10,7 @@ import io.ringmq.broker.ring.Entry;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.protocol.ResponseCode;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -134,6 +135,7 @@ class LiteSubscriptionsTest {
         }
         assertEquals(1, ring.progress().subscriptions());
         ring.sync("alive", Kind.REMOVE, "a").result();
+        ring.leader.timer.advance(LiteSweep.REMEMBERED_MS + TimeUnit.HOURS.toMillis(2));
         assertEquals(0, ring.view().bytes());
         assertEquals(0, ring.leader.parts().lite().subscriberBytes().bytes().getAsLong());
     }
