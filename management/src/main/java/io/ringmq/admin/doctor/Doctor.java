@@ -201,7 +201,7 @@ public final class Doctor {
 
     public Checkup checkup() {
         Stream<Finding> ofGroups =
-                explanations.stream().flatMap(Doctor::firstOfEachCause).map(Doctor::withCommand);
+                explanations.stream().flatMap(this::firstOfEachCause).map(Doctor::withCommand);
         return Checkup.of(
                 all.stream().map(Ring::name).toList(),
                 Stream.concat(
@@ -211,11 +211,16 @@ public final class Doctor {
                         ofGroups));
     }
 
-    private static Stream<Finding> firstOfEachCause(Explanation explanation) {
-        Set<String> reported = new HashSet<>(Set.of(Cause.RING_UNAVAILABLE.code(), Cause.MESSAGES_LOST.code()));
+    /** A group that is behind is never passed over in silence, even if it is too early for a verdict. */
+    private Stream<Finding> firstOfEachCause(Explanation explanation) {
+        Set<String> reported = new HashSet<>(
+                Set.of(Cause.RING_UNAVAILABLE.code(), Cause.MESSAGES_LOST.code(), Cause.FAILED_LOGINS.code()));
+        boolean isBehind =
+                outlooks.stream().anyMatch(timed -> timed.outlook.behind().contains(explanation.group()));
         return explanation.findings().stream()
-                .filter(finding ->
-                        finding.needsAttention() && reported.add(finding.text().code()));
+                .filter(finding -> finding.needsAttention()
+                        || (isBehind && finding.text().code().equals(Cause.SETTLING.code())))
+                .filter(finding -> reported.add(finding.text().code()));
     }
 
     /** The explanation of a group also asks its clients, which tells a listener that hangs from one that fails. */

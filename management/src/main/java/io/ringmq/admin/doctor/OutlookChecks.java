@@ -3,6 +3,7 @@ package io.ringmq.admin.doctor;
 import io.ringmq.admin.doctor.Doctor.TimedOutlook;
 import io.ringmq.server.explain.Cause;
 import io.ringmq.server.explain.Draft;
+import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.Outlook;
 import io.ringmq.server.explain.Outlook.Usage;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 final class OutlookChecks {
     static final int NEARLY_FULL_PERCENT = 90;
     private static final long MAX_CLOCK_DIFFERENCE_MS = 2_000;
+    private static final int MAX_FAILED_LOGINS = 10;
 
     private OutlookChecks() {}
 
@@ -59,6 +62,14 @@ final class OutlookChecks {
                 found.addAll(pauses(timed.ring(), outlook));
             }
         }
+        outlooks.stream()
+                .flatMap(timed ->
+                        Objects.requireNonNullElse(timed.outlook().failedLogins(), List.<GroupFacts.FailedLogin>of())
+                                .stream())
+                .map(login -> login.toDraft(Cause.FAILED_LOGINS))
+                .distinct()
+                .limit(MAX_FAILED_LOGINS)
+                .forEach(found::add);
         clocks(outlooks).ifPresent(found::add);
         return found;
     }

@@ -37,6 +37,11 @@ public enum Cause {
             "Reading is switched off for topic {topic}.",
             "Switch it on, unless the topic is being moved.",
             "ringmq topic change {topic} --access read-write"),
+    LOGIN_REFUSED(
+            CRITICAL,
+            "A consumer of group {group} at {address} cannot log in as user {user}: {reason}.",
+            "Give it the current credentials of an enabled user.",
+            ""),
     MISSING_RIGHT(
             CRITICAL,
             "User {user} at {address} is refused, because it lacks the right {action} on {resource}.",
@@ -71,6 +76,16 @@ public enum Cause {
             WARNING,
             "Two consumers, at {address} and {otherAddress}, have the same client id {client}, so both read the same queues.",
             "Give each process its own instance name.",
+            ""),
+    DIFFERENT_MODELS(
+            CRITICAL,
+            "The members of {group} consume in different ways: {client} broadcasts, and {otherClient} shares the queues. Some messages are consumed twice, and others by one member alone.",
+            "Give all members the same message model, or give each model its own group.",
+            ""),
+    PULL_AND_POP(
+            CRITICAL,
+            "The members of {group} consume {topic} in different ways: {client} pulls, and {otherClient} pops. Messages are consumed twice.",
+            "Stop the consumers of one kind before you start those of the other, or give each kind its own group.",
             ""),
     DIFFERENT_FILTERS(
             CRITICAL,
@@ -110,13 +125,13 @@ public enum Cause {
     ORDERED_FAILS(
             CRITICAL,
             "The ordered queue {place} waits behind message {message}, on which {client} keeps failing.",
-            "Correct the listener, whose log should have the error. Or run the command, which moves the message to the dead letters.",
+            "Correct the listener, whose log should have the error; a consumer that pulls retries up to its own limit, not the group's. Or run the command, which moves the message to the dead letters.",
             Cause.PARK,
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     ORDERED_BLOCKED(
             CRITICAL,
             "The ordered queue {place} has waited for {age} behind message {message}. The listener of {client} hangs, or keeps failing on it.",
-            "Read the log of that client. The command moves the message to the dead letters; a client that hangs needs a restart too.",
+            "Read the log of that client; a consumer that pulls retries up to its own limit, not the group's. The command moves the message to the dead letters; a client that hangs needs a restart too.",
             Cause.PARK,
             "ringmq group reset {group} {topic} --ring {ring} --queue {queue} --offset {nextOffset}"),
     UNFINISHED_MESSAGE(
@@ -139,6 +154,21 @@ public enum Cause {
             CRITICAL,
             "Consumers are connected, but none reads queue {place}, whose lag is {messages}.",
             "Check that the consumers still ask for messages and share the queues by the same strategy, or restart them.",
+            ""),
+    CONSUMERS_RESTART(
+            WARNING,
+            "New consumers keep joining group {group} while it stands still.",
+            "If they are being restarted, read the log of one that has ended. A message may make them crash, or fail their probes.",
+            ""),
+    DIFFERENT_ORDER(
+            WARNING,
+            "The members of {group} consume in different ways: {client} keeps the order, and {otherClient} does not.",
+            "Give all members the same kind of listener.",
+            ""),
+    SHARED_QUEUE(
+            WARNING,
+            "{client} and {otherClient} both pull the same queue of {topic}, so its messages are consumed twice.",
+            "Give all members the same allocation strategy, and assign no queue to two of them.",
             ""),
     FILTER_MATCHES_NOTHING(
             WARNING,
@@ -180,6 +210,16 @@ public enum Cause {
             "The consumers of {group} are slower than the producers, and will not catch up: {out} against {in} messages a second, with a lag of {messages}.",
             "Add consumers or listener threads, or make the listener faster.",
             "ringmq group history {group}"),
+    LONG_BEHIND(
+            WARNING,
+            "A message has waited for group {group} for {age}, and nothing shows yet that the group catches up. Its lag is {messages}.",
+            "Ask again in a minute. If this finding stays, find out why its consumers or the leader keep changing.",
+            "ringmq group history {group}"),
+    FAILED_LOGINS(
+            WARNING,
+            "A client at {address} cannot log in as user {user}: {reason}.",
+            "If it is your application, give it the current credentials of an enabled user. The audit log has each refusal.",
+            ""),
     REFUSED_USER(
             WARNING,
             "User {user} at {address} has tried to consume as group {group}, and lacks the right {action} on {resource}.",
@@ -197,7 +237,7 @@ public enum Cause {
             ""),
     SETTLING(
             INFO,
-            "Group {group} has a lag of {messages}, and its members or a leader have just changed.",
+            "It is too early to tell whether group {group} keeps up. Its lag is {messages}, and those messages, its members or a leader are new.",
             "Ask again in half a minute.",
             ""),
     IDLE_GROUP(
@@ -205,6 +245,11 @@ public enum Cause {
             "No consumer of group {group} is connected, and no message waits for it.",
             "If the application runs, check its group, address and credentials, and read its log.",
             ""),
+    LITE_UNCLAIMED(
+            INFO,
+            "No consumer of group {group} is connected. The lite topics of {topic} to which it has no subscription hold {messages} messages.",
+            "A consumer receives them once it subscribes, unless they have been deleted by then.",
+            "ringmq lite list {topic}"),
     LITE_NO_SUBSCRIPTIONS(
             INFO,
             "The consumers of {group} subscribe to no lite topic of {topic}, so they receive nothing.",

@@ -2,36 +2,28 @@ package io.ringmq.server.explain;
 
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.GroupEvidence.Queue;
-import io.ringmq.server.explain.GroupEvidence.Replica;
 import io.ringmq.server.explain.GroupFacts.Denial;
 import io.ringmq.server.explain.GroupFacts.Progress;
-import io.ringmq.server.explain.GroupFacts.Reader;
 import io.ringmq.server.explain.GroupFacts.Retries;
 import io.ringmq.server.explain.GroupFacts.TopicFacts;
 import io.ringmq.server.explain.GroupFacts.UnmatchedFilter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the causes that concern a whole group: its settings, rights, members and rates. */
 final class GroupChecks {
     /** A client that keeps running is refused again with each heartbeat. */
     private static final long DENIAL_MS = 60_000;
-
-    /** Requests in transit can make a replaced connection seem to overlap with its successor. */
-    private static final long OVERLAP_MS = 2_000;
 
     private static final int LOOP_FAILURES = 2;
     /** A failover makes a few acknowledgements seem late, because clients repeat them. */
@@ -50,14 +42,13 @@ final class GroupChecks {
         GroupChecks checks = new GroupChecks(evidence);
         checks.settings();
         checks.rights();
+        checks.logins();
         checks.retries();
         if (!evidence.hasConsumers()) {
             checks.absence();
         } else if (evidence.broadcasts()) {
             checks.found.add(Cause.BROADCASTS.with());
         } else {
-            checks.clientIds();
-            checks.subscriptions();
             checks.filters();
             checks.idleMembers();
             checks.rates();
@@ -110,6 +101,20 @@ final class GroupChecks {
                                         denial.resource())));
     }
 
+    /** Anybody can name a group, which must not displace the verdict on its members. A member that has joined since has logged in. */
+    private void logins() {
+        boolean hasConsumers = evidence.hasConsumers();
+        List<GroupFacts.FailedLogin> failed = evidence.collectNew(GroupFacts::failedLogins)
+                .filter(login -> !hasConsumers
+                        || (login.namesGroup() && login.lastMs() < Math.min(DENIAL_MS, evidence.joinedMs())))
+                .toList();
+        boolean isNamed = failed.stream().anyMatch(GroupFacts.FailedLogin::namesGroup);
+        failed.stream()
+                .filter(login -> login.namesGroup() == isNamed)
+                .forEach(login ->
+                        found.add(login.toDraft(isNamed && !hasConsumers ? Cause.LOGIN_REFUSED : Cause.FAILED_LOGINS)));
+    }
+
     /** Any user can ask to consume as any group, which must not displace the verdict on its members. */
     private boolean isMember(Denial denial) {
         return evidence.members().stream().anyMatch(member -> denial.user().equals(member.user()));
@@ -122,58 +127,15 @@ final class GroupChecks {
                         .anyMatch(
                                 progress -> progress.leaderMs() < Math.min(evidence.idleMs(), GroupEvidence.SETTLE_MS));
         if (evidence.lag() == 0) {
-            found.add(Cause.IDLE_GROUP.with());
+            found.add(evidence.progress().values().stream()
+                    .flatMap(progress -> Stream.ofNullable(progress.lite()))
+                    .filter(lite -> lite.unclaimed() > 0)
+                    .findFirst()
+                    .map(lite -> Cause.LITE_UNCLAIMED.with("topic", lite.parent(), "messages", lite.unclaimed()))
+                    .orElse(Cause.IDLE_GROUP.with()));
         } else {
             found.add((isUnheard && evidence.hasNewLeader() ? Cause.SETTLING : Cause.NO_CONSUMER).with());
         }
-    }
-
-    /** A client has one connection to a replica, and behind one address just one to the whole ring. */
-    private void clientIds() {
-        Map<List<String>, Map<String, Reader>> byClient = new LinkedHashMap<>();
-        for (Replica replica : evidence.replicas()) {
-            String scope = replica.facts().oneAddress() ? replica.ring() : replica.address();
-            replica.facts().readers().stream()
-                    .filter(reader -> Boolean.TRUE.equals(reader.open())
-                            && reader.id() == null
-                            && reader.lastMs() < GroupEvidence.ACTIVE_MS)
-                    .forEach(reader -> byClient.computeIfAbsent(
-                                    List.of(scope, evidence.nameOf(reader.address())), any -> new TreeMap<>())
-                            .put(reader.address(), reader));
-        }
-        byClient.entrySet().stream()
-                .flatMap(client ->
-                        overlap(client.getKey().get(1), client.getValue().values()).stream())
-                .findFirst()
-                .ifPresent(found::add);
-    }
-
-    private static Optional<Draft> overlap(String client, Collection<Reader> connections) {
-        Reader newest = Collections.min(connections, Comparator.comparingLong(Reader::firstMs));
-        return connections.stream()
-                .filter(older -> !older.equals(newest) && older.lastMs() + OVERLAP_MS < newest.firstMs())
-                .findFirst()
-                .map(older -> Cause.SAME_CLIENT_ID.with(
-                        "client", client, "address", older.address(), "otherAddress", newest.address()));
-    }
-
-    private void subscriptions() {
-        Set<String> popped =
-                evidence.topics().filter(TopicFacts::pops).map(TopicFacts::name).collect(Collectors.toSet());
-        Set<String> reported = new HashSet<>();
-        evidence.collect(GroupFacts::conflicts)
-                // Consumers that pop do not divide the queues among themselves.
-                .filter(conflict -> conflict.otherFilter() != null || !popped.contains(conflict.topic()))
-                .filter(conflict -> reported.add(conflict.topic()))
-                .forEach(conflict -> found.add((conflict.otherFilter() == null
-                                ? Cause.DIFFERENT_TOPICS
-                                : Cause.DIFFERENT_FILTERS)
-                        .with("topic", conflict.topic(), "client", conflict.client(), "filter", conflict.filter())
-                        .with(
-                                "otherClient",
-                                conflict.otherClient(),
-                                "otherFilter",
-                                Objects.requireNonNullElse(conflict.otherFilter(), ""))));
     }
 
     private void filters() {
@@ -249,21 +211,21 @@ final class GroupChecks {
     }
 
     private boolean hasSettledConsumers() {
-        return evidence.hasConsumers() && !evidence.hasNewLeader() && evidence.joinedMs() >= GroupEvidence.ACTIVE_MS;
+        long waitedMs = evidence.waitingMs().max().orElse(0);
+        return evidence.hasConsumers()
+                && !evidence.hasNewLeader()
+                && evidence.attendedMs(evidence.joinedMs(), waitedMs) >= GroupEvidence.ACTIVE_MS;
     }
 
-    /** A message in flight may only be waiting for the delay of its retry. */
     private static boolean hasBacklogOfRetries(Queue queue) {
-        GroupFacts.Batch batch = queue.facts().batch();
-        return TopicNames.isRetry(queue.topic().name())
-                && queue.isBehind()
-                && queue.facts().lag() > (batch == null ? 0 : batch.inFlight());
+        return TopicNames.isRetry(queue.topic().name()) && queue.isBehind() && queue.isDue();
     }
 
     /** Members share each topic's queues in the same order, so the last members get nothing unless some topic has enough. */
     private void idleMembers() {
         int members = evidence.members().size();
-        if (evidence.pops()) {
+        // A rolling deployment starts a member before it stops another.
+        if (evidence.pops() || evidence.joinedMs() < GroupFacts.BEHIND_MS) {
             return;
         }
         evidence

@@ -1,5 +1,6 @@
 package io.ringmq.server.explain;
 
+import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.server.explain.GroupFacts.Batch;
 import io.ringmq.server.explain.GroupFacts.Member;
 import io.ringmq.server.explain.GroupFacts.Progress;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,12 @@ final class GroupEvidence {
 
     /** The time in which stock clients find a new leader, and then commit. */
     static final long SETTLE_MS = 45_000;
+
+    /** How far later joins can put off a verdict on messages that wait. */
+    private static final long MAX_RENEWAL_MS = 40_000;
+
+    /** A finished message shows for this long that a group works. */
+    private static final long PROOF_MS = 60_000;
 
     private final String group;
     private final List<Replica> replicas;
@@ -58,6 +66,18 @@ final class GroupEvidence {
 
         long lagMs() {
             return Objects.requireNonNullElse(facts.lagMs(), 0L);
+        }
+
+        /** Returns the time for which its first message has waited without any progress in the queue. */
+        long waitedMs() {
+            return Math.min(facts.stillMs(), lagMs());
+        }
+
+        /** Returns whether a message passes the filter, and is not merely kept in flight for the delay of its retry. */
+        boolean isDue() {
+            Batch batch = facts.batch();
+            return facts.lag() > (batch != null && TopicNames.isRetry(topic.name()) ? batch.inFlight() : 0)
+                    && !Objects.equals(facts.nextOffset(), facts.endOffset());
         }
 
         boolean isBehind() {
@@ -127,6 +147,11 @@ final class GroupEvidence {
         return group;
     }
 
+    /** Like {@link #collect}, for a part that an earlier release leaves out. */
+    <T> Stream<T> collectNew(Function<GroupFacts, @Nullable List<T>> part) {
+        return collect(facts -> Objects.requireNonNullElse(part.apply(facts), List.of()));
+    }
+
     List<Replica> replicas() {
         return replicas;
     }
@@ -155,6 +180,7 @@ final class GroupEvidence {
     boolean exists() {
         return hasConsumers()
                 || collect(GroupFacts::denials).findAny().isPresent()
+                || collectNew(GroupFacts::failedLogins).anyMatch(GroupFacts.FailedLogin::namesGroup)
                 || progress.values().stream().anyMatch(Progress::exists);
     }
 
@@ -184,6 +210,57 @@ final class GroupEvidence {
     /** Returns the time since the newest member joined. */
     long joinedMs() {
         return members.values().stream().mapToLong(Member::joinedMs).min().orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the time that the consumers have had for messages that wait. A new consumer starts it again, but only within a bound
+     * from the first one that joined while they waited.
+     *
+     * @param ownMs the time that the present consumers have had
+     */
+    long attendedMs(long ownMs, long waitedMs) {
+        long firstMs = collectNew(GroupFacts::joinsMs)
+                .filter(ageMs -> ageMs <= waitedMs)
+                .max(Long::compare)
+                .orElse(0L);
+        return Math.max(ownMs, firstMs - MAX_RENEWAL_MS);
+    }
+
+    /** Returns how many joins one replica has seen within a time. */
+    long joinsWithin(long timeMs) {
+        return replicas.stream()
+                .mapToLong(replica -> Stream.ofNullable(replica.facts.joinsMs())
+                        .flatMap(List::stream)
+                        .filter(ageMs -> ageMs <= timeMs)
+                        .count())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns whether a leader has lately seen the group finish a message. */
+    boolean finishesMessages() {
+        return queues.stream()
+                .anyMatch(queue -> Math.min(queue.facts.stillMs(), queue.progress.acknowledgedMs())
+                        < Math.min(PROOF_MS, queue.progress.leaderMs()));
+    }
+
+    /** Returns the age of each queue's oldest message that is due, and that the group wants. */
+    LongStream waitingMs() {
+        return queues.stream().flatMapToLong(queue -> {
+            GroupFacts.LiteFacts lite = queue.lite();
+            if (lite != null) {
+                return lite.oldest().stream()
+                        .filter(topic -> !hasConsumers() || isWanted(topic))
+                        .mapToLong(GroupFacts.LiteTopicFacts::lagMs);
+            }
+            boolean isWanted = queue.topic.subscribed() || members.isEmpty() || TopicNames.isRetry(queue.topic.name());
+            return isWanted && queue.isDue() ? LongStream.of(queue.lagMs()) : LongStream.empty();
+        });
+    }
+
+    /** Returns whether a lite topic has a connected subscriber. */
+    boolean isWanted(GroupFacts.LiteTopicFacts topic) {
+        return topic.subscribers().stream().anyMatch(client -> client.equals("*") || !isGone(client));
     }
 
     boolean hasNewLeader() {

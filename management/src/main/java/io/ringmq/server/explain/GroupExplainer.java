@@ -21,6 +21,7 @@ import io.ringmq.server.explain.GroupFacts.QueueFacts;
 import io.ringmq.server.inspect.Queries.QueueQuery;
 import io.ringmq.server.inspect.QueryResults.MessageBatch;
 import io.ringmq.server.inspect.RecordJson;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,6 +41,10 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a consumer group is stuck: it gathers the facts, applies the checks, and asks the suspected clients. */
 public final class GroupExplainer {
     private static final int MAX_FINDINGS_PER_CAUSE = 3;
+
+    /** The age of a backlog at which the alert RingMQConsumerLag begins, too. */
+    private static final long MAX_SETTLING_MS = 300_000;
+
     private static final long BETWEEN_DUMPS_MS = 400;
     private static final long ELECTION_POLL_MS = 500;
     private static final int MAX_ELECTION_POLLS = 12;
@@ -124,6 +130,7 @@ public final class GroupExplainer {
             throw ClusterException.notFound(group, "there is no group '" + group + "'");
         }
         drafts.addAll(GroupChecks.of(evidence));
+        drafts.addAll(MemberChecks.of(evidence));
         drafts.addAll(QueueChecks.of(evidence));
         drafts.addAll(LiteTopicChecks.of(evidence));
         losses.matching(group, null).map(RecordedLosses::draft).forEach(drafts::add);
@@ -135,6 +142,11 @@ public final class GroupExplainer {
                         .contains(draft.cause()))) {
             drafts.removeIf(draft -> draft.cause() == Cause.UNREAD_QUEUE);
         }
+        if (drafts.stream()
+                .anyMatch(draft -> EnumSet.of(Cause.LOGIN_REFUSED, Cause.FAILED_LOGINS, Cause.MISSING_RIGHT)
+                        .contains(draft.cause()))) {
+            drafts.removeIf(draft -> draft.cause() == Cause.IDLE_GROUP);
+        }
         // The rates say nothing about the future of a group that something holds up.
         if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.UNREAD_QUEUE) <= 0)) {
             drafts.removeIf(
@@ -144,9 +156,7 @@ public final class GroupExplainer {
         drafts.removeIf(draft -> !isComplete
                 && EnumSet.of(Cause.MISSING_TOPIC, Cause.LITE_NO_PARENT, Cause.IDLE_MEMBERS, Cause.IDLE_GROUP)
                         .contains(draft.cause()));
-        if (drafts.stream().allMatch(draft -> draft.cause().compareTo(Cause.HEALTHY) > 0)) {
-            drafts.add(Cause.HEALTHY.with());
-        }
+        conclude(drafts);
         Map<Cause, Integer> counts = new EnumMap<>(Cause.class);
         return drafts.stream()
                 .distinct()
@@ -154,6 +164,27 @@ public final class GroupExplainer {
                         || counts.merge(draft.cause(), 1, Integer::sum) <= MAX_FINDINGS_PER_CAUSE)
                 .map(this::withDefaults)
                 .toList();
+    }
+
+    /**
+     * Adds the verdict on a group for which no cause was found. Only the age of a message outlasts every restart, so that is
+     * what bounds the time for which it can be too early to tell.
+     */
+    private void conclude(List<Draft> drafts) {
+        OptionalLong oldestMs = evidence.waitingMs().max();
+        boolean works =
+                oldestMs.isEmpty() || (oldestMs.getAsLong() < GroupFacts.BEHIND_MS && evidence.finishesMessages());
+        boolean isOpen = drafts.removeIf(draft -> draft.cause() == Cause.SETTLING);
+        if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.HEALTHY) < 0)) {
+            return;
+        }
+        if (works && !isOpen) {
+            drafts.add(Cause.HEALTHY.with());
+        } else if (oldestMs.orElse(0) < MAX_SETTLING_MS) {
+            drafts.add(Cause.SETTLING.with());
+        } else {
+            drafts.add(Cause.LONG_BEHIND.with("age", Duration.ofMillis(oldestMs.getAsLong())));
+        }
     }
 
     private Draft withDefaults(Draft draft) {

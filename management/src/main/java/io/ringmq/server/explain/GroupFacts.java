@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * the facts of different nodes can be compared.
  *
  * @param allMembers false if {@code members} is cut off
+ * @param joinsMs the times since members joined, including those that have left; null from release 0.4.0
+ * @param failedLogins null from release 0.4.0
  * @param progress the replicated state; null unless this replica leads
  */
 public record GroupFacts(
@@ -19,9 +21,11 @@ public record GroupFacts(
         List<Denial> denials,
         List<QuotaUse> quotas,
         List<Conflict> conflicts,
+        @Nullable List<Long> joinsMs,
+        @Nullable List<FailedLogin> failedLogins,
         @Nullable Progress progress) {
 
-    /** A queue id that stands for the group's last request for messages, of any topic. */
+    /** A queue id that stands for a whole topic, in the group's last pop. */
     public static final int ANY_QUEUE = -1;
 
     /** The age from which a backlog is worth explaining. Stock consumers commit within 10 s. */
@@ -34,6 +38,7 @@ public record GroupFacts(
      * A consumer that has sent a heartbeat.
      *
      * @param formerAddress the connection that had this client id before, if it was still open then
+     * @param broadcasts null if that is unknown
      */
     public record Member(
             String id,
@@ -41,7 +46,8 @@ public record GroupFacts(
             @Nullable String formerAddress,
             @Nullable String user,
             String language,
-            long joinedMs) {}
+            long joinedMs,
+            @Nullable Boolean broadcasts) {}
 
     /**
      * A connection that has asked for messages.
@@ -62,8 +68,31 @@ public record GroupFacts(
      * The last read of a queue.
      *
      * @param sinceMs the time for which this client has been reading the queue
+     * @param pull the last pull, if there was one
      */
-    public record QueueRead(String topic, int queue, String address, long lastMs, long sinceMs) {}
+    public record QueueRead(
+            String topic,
+            int queue,
+            String address,
+            long lastMs,
+            long sinceMs,
+            @Nullable Pull pull) {}
+
+    /** @param rival another connection that pulls the same queue by turns, or null */
+    public record Pull(
+            String address, long lastMs, @Nullable String rival) {}
+
+    /**
+     * A client whose credentials were refused.
+     *
+     * @param user empty unless it has named a user that exists
+     * @param namesGroup whether its request has named a consumer group
+     */
+    public record FailedLogin(String user, String address, String reason, boolean namesGroup, long lastMs) {
+        public Draft toDraft(Cause cause) {
+            return cause.with("user", user.isEmpty() ? "?" : user, "address", address, "reason", reason);
+        }
+    }
 
     /** A refused request whose user still lacks the right. */
     public record Denial(String user, String address, String action, String resource, long lastMs) {}
@@ -123,10 +152,16 @@ public record GroupFacts(
      * The state of a group that is bound to a parent of lite topics.
      *
      * @param isParent false if this ring lacks the topic, or has it as an ordinary one
+     * @param unclaimed the messages in lite topics of which the ring knows no subscription of the group
      * @param oldest the lite topics with the oldest batches in flight and with the oldest backlogs; a few hundred at most
      */
     public record LiteFacts(
-            String parent, boolean isParent, boolean wildcard, long subscriptions, List<LiteTopicFacts> oldest) {}
+            String parent,
+            boolean isParent,
+            boolean wildcard,
+            long subscriptions,
+            long unclaimed,
+            List<LiteTopicFacts> oldest) {}
 
     /**
      * A lite topic in which the group has unfinished messages.

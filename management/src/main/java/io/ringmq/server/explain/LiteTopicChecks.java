@@ -55,9 +55,8 @@ final class LiteTopicChecks {
 
     /** Returns whether a lite topic has an old backlog that a connected consumer wants. */
     static boolean isBehind(GroupEvidence evidence, LiteFacts lite) {
-        LiteTopicChecks checks = new LiteTopicChecks(evidence);
         return lite.oldest().stream()
-                .anyMatch(topic -> topic.lagMs() >= GroupFacts.BEHIND_MS && checks.isWanted(topic));
+                .anyMatch(topic -> topic.lagMs() >= GroupFacts.BEHIND_MS && evidence.isWanted(topic));
     }
 
     private void standstills(String ring, Progress progress, LiteFacts lite, List<Draft> found) {
@@ -104,14 +103,11 @@ final class LiteTopicChecks {
                     ? Cause.LITE_BLOCKED.with("age", Duration.ofMillis(topic.lagMs()))
                     : null;
         }
-        if (!isWanted(topic)) {
+        if (!evidence.isWanted(topic)) {
             return topic.lagMs() >= GroupFacts.BEHIND_MS ? Cause.LITE_UNSUBSCRIBED.with() : null;
         }
-        long unreadMs = Math.min(Math.min(topic.lagMs(), progress.acknowledgedMs()), evidence.joinedMs());
+        long waitedMs = Math.min(topic.lagMs(), progress.acknowledgedMs());
+        long unreadMs = Math.min(waitedMs, evidence.attendedMs(evidence.joinedMs(), waitedMs));
         return unreadMs >= GroupEvidence.SETTLE_MS ? Cause.LITE_UNREAD.with() : null;
-    }
-
-    private boolean isWanted(LiteTopicFacts topic) {
-        return topic.subscribers().stream().anyMatch(client -> client.equals("*") || !evidence.isGone(client));
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage only from the leader, and null from release 0.4.0
  * @param unchecked only from the leader, if there are any
  * @param pauses the applications that would wait for their route poll after a failover; only from the leader, and null from release 0.4.0
+ * @param failedLogins those of clients that keep trying; null from release 0.4.0
  */
 public record Outlook(
         String node,
@@ -33,7 +34,8 @@ public record Outlook(
         boolean complete,
         @Nullable Storage storage,
         @Nullable Unchecked unchecked,
-        @Nullable List<Pause> pauses) {
+        @Nullable List<Pause> pauses,
+        @Nullable List<GroupFacts.FailedLogin> failedLogins) {
 
     /** The most groups in each list. */
     public static final int MAX_GROUPS = 20;

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /** Finds the queues of a group that stand still or are overloaded, and why. */
 final class QueueChecks {
@@ -33,6 +32,7 @@ final class QueueChecks {
     private static final long DEPARTED_MS = 5_000;
 
     private static final int FAILED_DELIVERIES = 2;
+    private static final int MANY_JOINS = 3;
     private static final int DRAIN_FACTOR = 2;
     private static final int MIN_HOT_LAG = 20;
     private static final double HOT_SHARE = 0.75;
@@ -78,7 +78,12 @@ final class QueueChecks {
                         && queue.progress().enabled()
                         && queue.topic().readable())
                 .sorted(Comparator.comparingLong(Queue::lagMs).reversed())
-                .forEach(queue -> checks.standstill(queue).ifPresent(draft -> found.add(checks.about(queue, draft))));
+                .forEach(queue -> checks.standstill(queue).ifPresent(draft -> {
+                    found.add(checks.about(queue, draft));
+                    if (evidence.joinsWithin(queue.waitedMs()) >= MANY_JOINS) {
+                        found.add(Cause.CONSUMERS_RESTART.with());
+                    }
+                }));
         evidence.queues().stream()
                 .collect(Collectors.groupingBy(
                         queue -> queue.ring() + "/" + queue.topic().name(), TreeMap::new, Collectors.toList()))
@@ -136,13 +141,15 @@ final class QueueChecks {
 
     private Optional<Draft> pulled(Queue queue) {
         QueueRead read = queue.read();
-        long stillMs = Math.min(queue.facts().stillMs(), queue.lagMs());
-        stillMs = Math.min(stillMs, read == null ? evidence.joinedMs() : read.sinceMs());
+        long ownMs = read == null ? evidence.joinedMs() : read.sinceMs();
+        long stillMs = Math.min(queue.waitedMs(), evidence.attendedMs(ownMs, queue.waitedMs()));
         if (!queue.readAtLeader()) {
             stillMs = Math.min(stillMs, queue.progress().leaderMs() - ROUTE_POLL_MS);
         }
         boolean isThrottled = evidence.collect(GroupFacts::quotas).findAny().isPresent();
-        boolean takesTurns = isThrottled || slowClients.contains(evidence.clientOf(queue));
+        // A new member has had no time to show that it is as slow as the others.
+        boolean isSlow = ownMs < BEHIND_MS ? !slowClients.isEmpty() : slowClients.contains(evidence.clientOf(queue));
+        boolean takesTurns = isThrottled || isSlow;
         return when(
                 stillMs >= (takesTurns ? CERTAINLY_STUCK_MS : BEHIND_MS),
                 stuck(queue.facts().lockOwner() != null, stillMs));
@@ -156,9 +163,8 @@ final class QueueChecks {
         long silentMs = queue.topic().pops()
                 ? Math.min(evidence.idleMs(), queue.progress().acknowledgedMs())
                 : queue.read() == null ? Long.MAX_VALUE : queue.read().lastMs();
-        long unreadMs = LongStream.of(silentMs, queue.facts().stillMs(), queue.lagMs(), evidence.joinedMs())
-                .min()
-                .orElseThrow();
+        long unreadMs = Math.min(
+                Math.min(silentMs, queue.waitedMs()), evidence.attendedMs(evidence.joinedMs(), queue.waitedMs()));
         return when(
                 unreadMs >= GroupEvidence.SETTLE_MS
                         && (queue.topic().subscribed()

@@ -147,7 +147,8 @@ class DoctorTest {
                                     true,
                                     number == 0 ? storage : null,
                                     unchecked,
-                                    pauses));
+                                    pauses,
+                                    null));
         }
     }
 

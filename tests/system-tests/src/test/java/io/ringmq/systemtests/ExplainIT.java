@@ -44,6 +44,7 @@ class ExplainIT {
                 troubled.start(healthy.stockProgram());
                 healthy.join("second");
                 report(troubled.awaitVerdicts(VERDICT_TIMEOUT));
+                report(troubled.applyCures(VERDICT_TIMEOUT));
             }
             healthy.leave("first");
             startWideGroup(stage, healthy.stockProgram());

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Stages every cause of a stuck group at the same time. Each group reads a topic of its own name. */
@@ -92,6 +93,7 @@ final class TroubledGroups implements AutoCloseable {
             List.of("gone", "off").forEach(trouble -> client.start(fed(client.group(trouble), 1)));
         }
         hangs();
+        blockersThatNoPullPasses();
         lateAcknowledgements();
         memberships(other);
         clients.forEach(this::startWithUser);
@@ -103,6 +105,42 @@ final class TroubledGroups implements AutoCloseable {
     /** Returns the descriptions of the groups that do not get their verdict in time. */
     List<String> awaitVerdicts(Duration within) {
         return verdicts.await(within);
+    }
+
+    /** Runs the commands that the verdicts print, and returns the descriptions of the groups that do not recover in time. */
+    List<String> applyCures(Duration within) {
+        ExpectedVerdicts recoveries = new ExpectedVerdicts(stage);
+        Predicate<JsonNode> hasCaughtUp = explanation -> explanation.get("lag").asLong() < 10
+                && explanation.path("queues").findValues("offset").stream().anyMatch(offset -> offset.asLong() > 3);
+        for (String group :
+                List.of("stock-ordered-fails", "grpc-ordered-fails", "stock-poison-last", "stock-poison-full")) {
+            stage.shell().ok(printedCommand(group) + " --yes");
+            stage.feed(group, 1);
+            recoveries.expect(group, "new-dead-letters", hasCaughtUp);
+        }
+        for (Client client : clients) {
+            for (String group :
+                    Stream.of("off", "revoked", "quota").map(client::group).toList()) {
+                stage.shell().ok(printedCommand(group));
+                recoveries.expect(group, "healthy");
+            }
+        }
+        return recoveries.await(within);
+    }
+
+    private String printedCommand(String group) {
+        return stage.explainByCommand(group).at("/findings/0/command").asText().replaceFirst("^ringmq ", "");
+    }
+
+    /** A stock consumer's next pull is at the offset behind the last message, and it has none while its buffer is full. */
+    private void blockersThatNoPullPasses() {
+        for (String group : List.of("stock-poison-last", "stock-poison-full")) {
+            stage.fill(topic(group, 1), 1);
+            verdicts.expect(group, "ordered-fails", blames(stage.poison(group)));
+        }
+        stage.fill("stock-poison-full", 1_500);
+        startOrdered(stock, "stock-poison-last", "poison", "fail");
+        startOrdered(stock, "stock-poison-full", "poison", "fail");
     }
 
     private String topic(String name, int queues) {
@@ -239,6 +277,20 @@ final class TroubledGroups implements AutoCloseable {
         stock.program.start(fed("stock-twins", 1), "twin", stock.kind);
         other.start("stock-twins", "twin", stock.kind);
         verdicts.expect("stock-twins", "same-client-id", "@twin");
+
+        stock.start(fed("mixed", 1));
+        grpc.start("mixed");
+        verdicts.expect("mixed", "pull-and-pop");
+
+        stock.start(fed("stock-orders", 1));
+        stock.program.start("stock-orders", "b", stock.orderedKind);
+        verdicts.expect("stock-orders", "different-order");
+
+        Credentials user =
+                stage.secured().user("outdated", allow("Topic:outdated", "Sub"), allow("Group:outdated", "Sub"));
+        other.start(
+                fed("outdated", 1), "outdated", stock.kind, "user", user.accessKey(), "secret", "an-outdated-secret");
+        verdicts.expect("outdated", "login-refused", "wrong secret");
 
         stage.feed(topic("stock-crowd", 1), 1);
         stock.start("stock-crowd");

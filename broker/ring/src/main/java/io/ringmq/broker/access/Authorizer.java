@@ -10,6 +10,7 @@ import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.access.Access.Level;
 import io.ringmq.remoting.access.Action;
 import io.ringmq.remoting.access.Credentials;
+import io.ringmq.remoting.message.GroupNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.transport.TokenBucket;
 import io.ringmq.server.access.Caller;
@@ -147,6 +148,39 @@ public final class Authorizer implements TopicRights {
                             consumers.denied(group, user, address, lacking, any -> lacks(user, lacking, address)));
         }
         return refusal;
+    }
+
+    /**
+     * Notes a request whose credentials were refused, for the explanations of groups and clusters.
+     *
+     * @param claimed the user that the request names, or null
+     * @param group the consumer group that it names, or an empty string
+     */
+    void noteFailedLogin(DeniedException denied, @Nullable String claimed, String address, String group) {
+        // An unknown name may be a secret in the wrong field.
+        User user = claimed == null ? null : accounts.user(claimed);
+        String reason = switch (denied.reason()) {
+            case NO_SIGNATURE -> "no valid signature";
+            case USER_DISABLED -> "disabled user";
+            case BAD_CREDENTIALS -> user == null ? "unknown user" : "wrong secret";
+            default -> null;
+        };
+        ConsumerActivity consumers = activity;
+        if (reason != null && consumers != null && control.enforcing() && isCaughtUp()) {
+            String name = user == null ? "" : user.name();
+            boolean isPlain = group.length() <= GroupNames.MAX_LENGTH
+                    && PLAIN_NAME.matcher(group).matches();
+            consumers
+                    .logins()
+                    .refused(isPlain ? group : "", name, address, reason, any -> isUserOf(any, name, address));
+        }
+    }
+
+    private boolean isUserOf(String group, String name, String address) {
+        User user = accounts.user(name);
+        return user != null
+                && !user.isSuper()
+                && user.has(new Right(Right.ResourceType.GROUP, group, List.of(Action.SUB)), address);
     }
 
     private static boolean isConsuming(Right right) {

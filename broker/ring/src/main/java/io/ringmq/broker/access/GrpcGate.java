@@ -120,6 +120,8 @@ public final class GrpcGate {
                             ? authorizer.authorize(caller, requirements, requestBytes)
                             : new Verdict(outdated, null));
         } catch (DeniedException denied) {
+            Matcher user = USER.matcher(signature.authorization);
+            authorizer.noteFailedLogin(denied, user.find() ? user.group(1) : null, peer, "");
             Refusal refusal = authorizer.auditDenial(caller, requirements.action(), Level.USER, denied);
             return new Admission(caller, proof, new Verdict(refusal, null));
         }

@@ -173,6 +173,11 @@ public final class NodeAccess {
                 denial = denial == null || denial.reason() == Reason.BAD_CREDENTIALS ? e : denial;
             }
         }
+        if (denial != null) {
+            rings.getFirst()
+                    .authorizer()
+                    .noteFailedLogin(denial, Credentials.claimedBy(query.request()), query.address(), "");
+        }
         return denial;
     }
 

@@ -28,6 +28,7 @@ import io.ringmq.server.admin.AdminKey;
 import java.net.InetAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -46,6 +47,13 @@ public final class RingGate implements Gate {
     private static final long MAX_ANONYMOUS_BYTES = 32 << 20;
 
     private static final long LOGIN_TIMEOUT_MS = 10_000;
+
+    /** One of these comes from every consumer that has a route. Tools name groups in other requests. */
+    private static final Set<Integer> OF_CONSUMERS = Set.of(
+            RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+            RequestCode.PULL_MESSAGE,
+            RequestCode.LITE_PULL_MESSAGE,
+            RequestCode.POP_MESSAGE);
 
     private final String ring;
     private final UserAuthenticator accounts;
@@ -153,6 +161,7 @@ public final class RingGate implements Gate {
                     : authorizer.authorize(
                             caller, requirements(request, rule), request.body().remaining());
         } catch (DeniedException denied) {
+            authorizer.noteFailedLogin(denied, Credentials.claimedBy(request), peer, consumerGroup(request));
             Level level = rule == null ? null : rule.level();
             verdict = new Verdict(authorizer.auditDenial(caller, AuditLog.nameOf(request), level, denied), null);
         }
@@ -162,6 +171,11 @@ public final class RingGate implements Gate {
         } else {
             refuse(admission, refusal);
         }
+    }
+
+    /** Returns the group as which a request consumes, or an empty string. A stranger's body is not parsed. */
+    private static String consumerGroup(Command request) {
+        return OF_CONSUMERS.contains(request.code()) ? request.fields().getOrDefault("consumerGroup", "") : "";
     }
 
     /** What the gate has found out about a request that it allows. */

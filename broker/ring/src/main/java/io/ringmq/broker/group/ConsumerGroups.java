@@ -68,6 +68,11 @@ public final class ConsumerGroups {
         return null;
     }
 
+    /** Returns the profile of each member of a group that has reported one. */
+    public List<ConsumerProfile> profiles(String group) {
+        return members.profiles(group);
+    }
+
     /** Returns the profile that a member has reported, or null. */
     public @Nullable ConsumerProfile profileOfMember(String group, String clientId) {
         GroupMember member = members.members(group).get(clientId);

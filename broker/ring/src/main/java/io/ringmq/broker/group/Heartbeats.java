@@ -85,6 +85,8 @@ public final class Heartbeats {
         if (membership.changes() == changes) {
             outcome.done(accepted);
         } else {
+            joined.forEach(group -> activity.joins()
+                    .joined(group, heartbeat.client().id(), call.client().id()));
             whenShared.accept(() -> outcome.done(accepted));
         }
     }

@@ -1,5 +1,6 @@
 package io.ringmq.broker.inspect;
 
+import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.state.SharedState;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -32,11 +33,11 @@ final class BacklogAges {
      * returns the greatest age found so far, or null if there is none.
      */
     @Nullable
-    Long ageMs(String group, Set<String> topics) {
+    Long ageMs(String group, Set<String> topics, MessageCounts counts) {
         long[] oldestMs = {nowMs};
         for (String topic : topics) {
             boolean complete = hasTime()
-                    && view.lags(group, topic).allMatch(lag -> {
+                    && counts.waiting(group, topic).allMatch(lag -> {
                         long storedMs = view.storeTimeMs(topic, lag.queueId(), lag.next())
                                 .orElse(nowMs);
                         oldestMs[0] = Math.min(oldestMs[0], storedMs);

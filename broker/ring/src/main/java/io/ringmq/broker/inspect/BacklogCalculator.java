@@ -38,10 +38,10 @@ final class BacklogCalculator {
         Set<String> wide = new HashSet<>();
         for (String topic : topics) {
             long all = wideTopicSizes.computeIfAbsent(topic, this::messagesIfWide);
-            if (all == NARROW || view.hasExpired(group, topic)) {
+            if (all == NARROW || view.hasExpired(group, topic) || counts.broadcasts(group, topic)) {
                 lags.put(
                         topic,
-                        view.lags(group, topic)
+                        counts.waiting(group, topic)
                                 .mapToLong(lag -> counts.lag(group, topic, lag))
                                 .sum());
             } else {

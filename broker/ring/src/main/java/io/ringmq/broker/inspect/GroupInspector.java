@@ -2,6 +2,7 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.filter.FilterCompiler;
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.GroupMember;
 import io.ringmq.broker.group.MemberTable.Membership;
 import io.ringmq.broker.group.Subscription;
@@ -60,7 +61,7 @@ final class GroupInspector {
                 ? null
                 : new ProgressInspector(ring, sources, group, Math.max(0, leaderMs), visibility).progress();
         List<QueueRead> reads = activity.reads(group).stream()
-                .filter(read -> read.queue() == GroupFacts.ANY_QUEUE || isVisible.test(read.topic()))
+                .filter(read -> isVisible.test(read.topic()))
                 .sorted(Comparator.comparingLong(QueueRead::lastMs))
                 .limit(2L * ProgressInspector.MAX_QUEUES)
                 .toList();
@@ -74,6 +75,8 @@ final class GroupInspector {
                 activity.denials(group, topic -> all.isEmpty() && isVisible.test(topic) && mayBeConsumed(group, topic)),
                 quotas(group, members, isVisible),
                 conflicts(members, isVisible),
+                activity.joins().agesMs(group),
+                activity.logins().of(group),
                 progress);
     }
 
@@ -84,13 +87,15 @@ final class GroupInspector {
 
     private static Member member(Membership membership, long nowMs) {
         GroupMember member = membership.member();
+        ConsumerProfile profile = membership.profile();
         return new Member(
                 member.clientId(),
                 member.endpoint().hostAndPort(),
                 membership.formerAddress(),
                 member.user(),
                 member.language().name(),
-                nowMs - membership.joinedMs());
+                nowMs - membership.joinedMs(),
+                profile == null ? null : profile.isBroadcasting());
     }
 
     private List<Reader> readers(List<Membership> members, List<QueueRead> reads, @Nullable Progress progress) {

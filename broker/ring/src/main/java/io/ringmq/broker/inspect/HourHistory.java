@@ -87,7 +87,7 @@ final class HourHistory {
         Map<String, Long> topicLags = new HashMap<>();
         Map<String, Long> groupLags = new HashMap<>();
         BacklogCalculator backlogs = new BacklogCalculator(view, counts.get());
-        for (String group : isCurrent ? view.groupsWithOffsets() : Set.<String>of()) {
+        for (String group : isCurrent ? backlogs.counts().groups() : Set.<String>of()) {
             if (RingInventory.isUserGroup(group)) {
                 backlogs.lagByTopic(group, backlogs.counts().topicsOf(group)).forEach((topic, lag) -> {
                     topicLags.merge(topic, lag, Long::sum);

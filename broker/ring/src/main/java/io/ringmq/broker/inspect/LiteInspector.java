@@ -14,6 +14,7 @@ import io.ringmq.broker.pop.PopView;
 import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.GroupConfig;
+import io.ringmq.broker.state.LiteProgress;
 import io.ringmq.remoting.message.LiteTopics;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
@@ -60,7 +61,7 @@ final class LiteInspector {
         }
         LiteGroup group = lite.group(name);
         if (group == null) {
-            return new LiteFacts(parent, false, false, 0, List.of());
+            return new LiteFacts(parent, false, false, 0, 0, List.of());
         }
         // The names of lite topics often identify people, so they need the right to read the parent.
         List<LiteTopicFacts> oldest = !visibility.topic(parent)
@@ -72,7 +73,9 @@ final class LiteInspector {
                         .flatMap(each -> Stream.ofNullable(facts(group, lite.topic(group.parent(), each))))
                         .sorted(Comparator.comparingLong(LiteTopicFacts::parentOffset))
                         .toList();
-        return new LiteFacts(parent, true, group.settings().isWildcard(), group.subscriptions(), oldest);
+        LiteProgress progress = ring.view().liteProgress(name, parent);
+        long unclaimed = progress == null ? 0 : Math.max(0, progress.unconsumed() - progress.lag());
+        return new LiteFacts(parent, true, group.settings().isWildcard(), group.subscriptions(), unclaimed, oldest);
     }
 
     /** Returns a member whose kind or topic does not fit the group, or null. */

@@ -6,6 +6,7 @@ import io.ringmq.broker.group.MemberTable.Membership;
 import io.ringmq.broker.message.FencedRetries;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.PopView.InFlight;
 import io.ringmq.broker.service.RingServices;
@@ -20,6 +21,7 @@ import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.SysFlags;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.GroupFacts.Reader;
 import io.ringmq.server.explain.MessageFacts;
 import io.ringmq.server.explain.MessageFacts.Basis;
@@ -207,7 +209,9 @@ final class MessageInspector {
         if (offset < Math.max(view.nextOffset(group, topic, queueId), pops == null ? 0 : pops.endOffset())) {
             return new GroupState(group, State.CONSUMED, Basis.OFFSET, failures, null, null);
         }
-        String puller = activity.pullerOf(group, topic, queueId, offset);
+        String puller = isBehindBlocker(group, topic, queueId, offset)
+                ? null
+                : activity.pullerOf(group, topic, queueId, offset);
         return new GroupState(
                 group,
                 puller == null ? State.WAITING : State.IN_FLIGHT,
@@ -215,6 +219,16 @@ final class MessageInspector {
                 failures,
                 nameOf(group, puller),
                 null);
+    }
+
+    /** An ordered consumer pulls ahead, but its listener gets nothing behind a message at which the queue stands still. */
+    private boolean isBehindBlocker(String group, String topic, int queueId, long offset) {
+        if (sources.locks().lock(group, topic, queueId) == null
+                || activity.stillMs(group, topic, queueId, Long.MAX_VALUE) < GroupFacts.BEHIND_MS) {
+            return false;
+        }
+        long next = sources.nextMessages().get().ifAtHand(group, topic, view.lag(group, topic, queueId));
+        return next != NextMessages.UNKNOWN && next < offset;
     }
 
     private @Nullable String nameOf(String group, @Nullable String address) {

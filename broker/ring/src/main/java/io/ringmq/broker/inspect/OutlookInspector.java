@@ -2,11 +2,10 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.call.Visibility;
 import io.ringmq.broker.group.ConsumerGroups;
-import io.ringmq.broker.group.ConsumerProfile;
+import io.ringmq.broker.offset.MessageCounts;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.DeadLetterMarks;
-import io.ringmq.broker.state.LagTopics;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.topic.RetentionPolicy;
@@ -19,15 +18,16 @@ import io.ringmq.server.explain.Outlook;
 import io.ringmq.server.explain.Outlook.Expiring;
 import io.ringmq.server.explain.Outlook.Usage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +46,7 @@ final class OutlookInspector {
     private final ConsumerGroups consumers;
     private final RetentionPolicy policy;
     private final DiskInspector disk;
+    private final Supplier<MessageCounts> counts;
     private final TransactionState transactions;
     private final Function<Visibility, List<Outlook.Pause>> pauses;
     private final Map<String, Growth> budgetGrowth = new HashMap<>();
@@ -53,6 +54,7 @@ final class OutlookInspector {
     private record Backlog(String group, String topic, long ageMs) {}
 
     OutlookInspector(RingServices ring, ExplainFeature.Sources sources) {
+        counts = sources.counts();
         this.ring = ring;
         transactions = sources.transactions();
         consumers = sources.membership().consumers();
@@ -102,7 +104,8 @@ final class OutlookInspector {
                 complete && Math.max(behind.size(), expiring.size()) <= Outlook.MAX_GROUPS,
                 leads ? disk.storage() : null,
                 leads ? unchecked(visibility) : null,
-                leads ? pauses.apply(visibility) : null);
+                leads ? pauses.apply(visibility) : null,
+                ring.traffic().consumers().logins().persistent());
     }
 
     private Outlook.@Nullable Unchecked unchecked(Visibility visibility) {
@@ -127,9 +130,14 @@ final class OutlookInspector {
         Map<Boolean, List<String>> byAgreement = consumers.profiles().keySet().stream()
                 .filter(group -> RingInventory.isUserGroup(group) && visibility.group(group))
                 .sorted()
-                .collect(Collectors.partitioningBy(
-                        group -> GroupInspector.conflicts(consumers.memberships(group), topic -> true)
-                                .isEmpty()));
+                .collect(Collectors.partitioningBy(group -> GroupInspector.conflicts(
+                                        consumers.memberships(group), topic -> true)
+                                .isEmpty()
+                        && consumers.profiles(group).stream()
+                                        .map(member -> Arrays.asList(member.consumeType(), member.messageModel()))
+                                        .distinct()
+                                        .count()
+                                <= 1));
         return Stream.of(false, true)
                 .flatMap(agree -> byAgreement.getOrDefault(agree, List.of()).stream())
                 .limit(Outlook.MAX_GROUPS)
@@ -141,21 +149,14 @@ final class OutlookInspector {
         long deadlineMs = runtime.uptimeMs().getAsLong() + SEARCH_MS;
         BacklogAges ages =
                 new BacklogAges(view, runtime.uptimeMs(), runtime.clock().millis());
-        // A group that is stuck at its first message may never have committed.
-        Map<String, ConsumerProfile> connected = consumers.profiles();
-        Set<String> groups = new TreeSet<>(view.groupsWithOffsets());
-        groups.addAll(connected.keySet());
+        MessageCounts counted = counts.get();
+        Set<String> groups = counted.groups();
+        groups.addAll(consumers.profiles().keySet());
         for (String group : groups) {
-            ConsumerProfile profile = connected.get(group);
-            Set<String> topics = LagTopics.of(view, group);
-            topics.addAll(
-                    profile == null || profile.isBroadcasting()
-                            ? Set.of()
-                            : profile.subscriptions().keySet());
             if (RingInventory.isUserGroup(group) && visibility.group(group)) {
-                for (String topic : topics) {
+                for (String topic : counted.topicsOf(group)) {
                     Long ageMs = RingInventory.isVisibleIn(group, topic, visibility)
-                            ? ages.ageMs(group, Set.of(topic))
+                            ? ages.ageMs(group, Set.of(topic), counted)
                             : null;
                     if (ageMs != null && ageMs >= GroupFacts.BEHIND_MS) {
                         found.add(new Backlog(group, topic, ageMs));

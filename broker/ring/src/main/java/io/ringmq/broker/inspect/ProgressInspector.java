@@ -13,7 +13,6 @@ import io.ringmq.broker.service.RingServices;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.PopProgress;
-import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.broker.state.TopicQueue;
@@ -25,7 +24,6 @@ import io.ringmq.server.explain.GroupFacts.Batch;
 import io.ringmq.server.explain.GroupFacts.Progress;
 import io.ringmq.server.explain.GroupFacts.QueueFacts;
 import io.ringmq.server.explain.GroupFacts.TopicFacts;
-import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.Boundary;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +34,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +104,9 @@ final class ProgressInspector {
                         || !view.consumedTopics(group).isEmpty()
                         || view.expired().contains(group),
                 config == null || config.consumeEnabled(),
-                profile != null && profile.isBroadcasting(),
+                profile != null
+                        && sources.membership().consumers().profiles(group).stream()
+                                .allMatch(ConsumerProfile::isBroadcasting),
                 config == null || config.broadcastEnabled(),
                 leaderMs,
                 activity.stillMs(group, "", GroupFacts.ANY_QUEUE, leaderMs),
@@ -129,7 +128,6 @@ final class ProgressInspector {
         if (profile != null) {
             topics.addAll(profile.subscriptions().keySet());
         }
-        topics.addAll(unstartedTopics());
         return topics.stream()
                 .filter(topic -> RingInventory.isVisibleIn(group, topic, visibility))
                 .filter(topic -> !TopicNames.isRetry(topic)
@@ -139,25 +137,10 @@ final class ProgressInspector {
                 .toList();
     }
 
-    /** Returns the topics that the ring keeps for the group because it once subscribed to them, although it has finished nothing. */
-    private List<String> unstartedTopics() {
-        Set<Integer> ids = view.retention().readers().stream()
-                .filter(reader -> reader.group().equals(group) && !reader.broadcasts())
-                .map(RetentionCommand.Reader::topicId)
-                .collect(Collectors.toSet());
-        return ids.isEmpty()
-                ? List.of()
-                : view.topics().stream()
-                        .flatMap(config -> Stream.ofNullable(view.find(config.name())))
-                        .filter(topic -> ids.contains(topic.id()))
-                        .map(topic -> topic.config().name())
-                        .toList();
-    }
-
     /** Returns the queues with a lag, and then the others. */
     private List<Position> positions(List<String> topics) {
         Stream<Position> behind = topics.stream()
-                .flatMap(topic -> view.lags(group, topic)
+                .flatMap(topic -> counts.waiting(group, topic)
                         .map(lag -> new Position(topic, lag, counts.lag(group, topic, lag), next(topic, lag))));
         Map<TopicQueue, Position> positions = new LinkedHashMap<>();
         behind.limit(MAX_QUEUES)
@@ -174,13 +157,9 @@ final class ProgressInspector {
 
     /** The archive is not searched. */
     private long next(String topic, Lag lag) {
-        try {
-            return view.liteProgress(group, topic) != null || isArchived(topic, lag)
-                    ? lag.next()
-                    : nextMessages.of(group, topic, lag);
-        } catch (RefusedException | OffsetRemovedException unreadable) {
-            return NextMessages.UNKNOWN;
-        }
+        return view.liteProgress(group, topic) != null || isArchived(topic, lag)
+                ? lag.next()
+                : nextMessages.ifAtHand(group, topic, lag);
     }
 
     private boolean isArchived(String topic, Lag lag) {

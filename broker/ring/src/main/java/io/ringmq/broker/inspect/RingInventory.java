@@ -325,10 +325,13 @@ final class RingInventory {
     private GroupRow row(String group, String topic, @Nullable BacklogAges ages, BacklogCalculator backlogs) {
         Set<String> topics =
                 topic.isEmpty() ? backlogs.counts().topicsOf(group) : LagTopics.of(view, group, Set.of(topic));
-        return row(group, backlogs.lagByTopic(group, topics), ages);
+        return row(
+                group,
+                backlogs.lagByTopic(group, topics),
+                ages == null ? null : ages.ageMs(group, topics, backlogs.counts()));
     }
 
-    private GroupRow row(String group, Map<String, Long> lags, @Nullable BacklogAges ages) {
+    private GroupRow row(String group, Map<String, Long> lags, @Nullable Long ageMs) {
         Set<String> topics = lags.keySet();
         Set<String> read = Objects.requireNonNullElse(topics.isEmpty() ? consumers.topics(group) : null, topics);
         return new GroupRow(
@@ -339,7 +342,7 @@ final class RingInventory {
                         .mapToDouble(topic -> traffic.consumedPerSecond(group, topic))
                         .sum(),
                 lags.values().stream().reduce(Long::sum).orElse(null),
-                ages == null ? null : ages.ageMs(group, topics),
+                ageMs,
                 DeadLetterMarks.open(view, group, Long.MAX_VALUE));
     }
 
@@ -408,6 +411,7 @@ final class RingInventory {
         String topic = queue.topic();
         long committed = view.committedOffset(group, topic, queue.queueId());
         Lag lag = view.lag(group, topic, queue.queueId());
+        boolean waits = lag.messages() > 0 && !counted.broadcasts(group, topic);
         return new QueueLag(
                 ring,
                 topic,
@@ -415,8 +419,9 @@ final class RingInventory {
                 lag.minOffset(),
                 lag.maxOffset(),
                 committed < 0 ? null : committed,
-                counted.lag(group, topic, lag) + counted.countDelayed(group).getOrDefault(queue, 0L),
-                lag.messages() == 0 ? Long.valueOf(0) : ageMs(topic, lag),
+                (waits ? counted.lag(group, topic, lag) : 0)
+                        + counted.countDelayed(group).getOrDefault(queue, 0L),
+                waits ? ageMs(topic, lag) : Long.valueOf(0),
                 committed >= 0
                         && committed < lag.minOffset()
                         && !view.isCompacted(topic)

@@ -100,13 +100,13 @@ final class ConsumerLag {
     void collect(Samples samples, SeriesSelector names, long nowMs) {
         List<Backlog> all = new ArrayList<>();
         MessageCounts counted = counts.get();
-        for (String group : state.groupsWithOffsets()) {
+        for (String group : counted.groups()) {
             if (!GroupNames.isSystem(group)) {
                 counted.topicsOf(group).forEach(topic -> all.add(count(topic, group, counted)));
             }
         }
         reuseAges(all);
-        lookUpAges(all);
+        lookUpAges(all, counted);
         all.sort(OLDEST);
         SeriesSelector.Split<Backlog> split = names.split(all, backlog -> backlog.topic, backlog -> backlog.group);
         Backlog others = new Backlog(SeriesSelector.OTHER, SeriesSelector.OTHER);
@@ -122,7 +122,7 @@ final class ConsumerLag {
     private Backlog count(String topic, String group, MessageCounts counted) {
         Backlog backlog = new Backlog(topic, group);
         backlog.delayed = counted.countDelayed(group, topic);
-        forEachPosition(backlog, at -> {
+        forEachPosition(backlog, counted, at -> {
             Lag lag = at.lag;
             long messages = counted.lag(group, topic, lag);
             backlog.messages += messages;
@@ -132,13 +132,13 @@ final class ConsumerLag {
         return backlog;
     }
 
-    private void forEachPosition(Backlog backlog, Consumer<Position> visitor) {
+    private void forEachPosition(Backlog backlog, MessageCounts counted, Consumer<Position> visitor) {
         String topic = backlog.topic;
         String group = backlog.group;
         // Pulled messages become ready again when their consumers are gone.
         Map<Integer, Long> pulled =
                 clients.consumers().members(group).isEmpty() ? Map.of() : traffic.pulledTo(group, topic);
-        state.lags(group, topic).forEach(lag -> {
+        counted.waiting(group, topic).forEach(lag -> {
             int queueId = lag.queueId();
             long ready = Math.max(
                     lag.next(), Math.max(pulled.getOrDefault(queueId, 0L), poppedEndOffset(topic, group, queueId)));
@@ -169,7 +169,7 @@ final class ConsumerLag {
         previous = current;
     }
 
-    private void lookUpAges(List<Backlog> all) {
+    private void lookUpAges(List<Backlog> all, MessageCounts counted) {
         List<Backlog> lacking = all.stream()
                 .filter(Backlog::lacksAge)
                 .sorted(Comparator.<Backlog, Boolean>comparing(backlog -> !backlog.isStalled)
@@ -178,7 +178,7 @@ final class ConsumerLag {
         lookups = 0;
         for (int i = 0; i < lacking.size() && lookups < MAX_LOOKUPS; i++) {
             Backlog backlog = lacking.get(i);
-            forEachPosition(backlog, at -> {
+            forEachPosition(backlog, counted, at -> {
                 long oldestMs = storeTimeMs(backlog.topic, at.lag.queueId(), at.lag.next());
                 long readyMs =
                         at.ready == at.lag.next() ? oldestMs : storeTimeMs(backlog.topic, at.lag.queueId(), at.ready);

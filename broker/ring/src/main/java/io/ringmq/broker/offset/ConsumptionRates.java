@@ -18,7 +18,10 @@ public record ConsumptionRates(RingView view, TrafficStats traffic, BooleanSuppl
         if (!isLeader.getAsBoolean() || commit.offset() <= before) {
             return;
         }
-        traffic.consumers().advanced(commit.group(), commit.topic(), commit.queueId());
+        // A consumer commits its start before it has finished anything.
+        if (before >= 0 || commit.offset() > view.minOffset(commit.topic(), commit.queueId())) {
+            traffic.consumers().advanced(commit.group(), commit.topic(), commit.queueId());
+        }
         long to = Math.min(commit.offset(), view.maxOffset(commit.topic(), commit.queueId()));
         long offsets = Math.max(0, to - Math.max(0, before));
         // A first commit may only set the start position, and offsets before the log may be gaps or deleted messages.

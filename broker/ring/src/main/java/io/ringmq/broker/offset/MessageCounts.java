@@ -35,6 +35,7 @@ public final class MessageCounts {
 
     private final SharedState view;
     private final DelayedRetryIndex index;
+    private final Readership readership;
     private final FencedRetries fenced;
     private final ReadAllowance allowance;
     /** The counts of the ranges that were scanned. Each scan is charged to the allowance, which bounds this map. */
@@ -45,11 +46,12 @@ public final class MessageCounts {
 
     private record RowRange(TopicQueue queue, long fromOffset, long toOffset) {}
 
-    public MessageCounts(SharedState view, DelayedRetryIndex index) {
-        this(view, index, MAX_READ_BYTES);
+    public MessageCounts(SharedState view, DelayedRetryIndex index, Readership readership) {
+        this(view, index, readership, MAX_READ_BYTES);
     }
 
-    MessageCounts(SharedState view, DelayedRetryIndex index, long maxReadBytes) {
+    MessageCounts(SharedState view, DelayedRetryIndex index, Readership readership, long maxReadBytes) {
+        this.readership = readership;
         this.view = view;
         this.index = index;
         fenced = index.fenced();
@@ -215,9 +217,25 @@ public final class MessageCounts {
                         .sum();
     }
 
-    /** Returns, sorted, the {@link LagTopics} of a group and the destination topics of its delayed retries. */
+    /** Returns, sorted, the groups for which messages may wait. */
+    public Set<String> groups() {
+        return readership.groups();
+    }
+
+    /** Returns whether nothing waits for a group in a topic, whatever its offsets, because its consumers broadcast. */
+    public boolean broadcasts(String group, String topic) {
+        return readership.broadcasts(group, topic);
+    }
+
+    /** Returns the queues of a topic in which messages wait for a group. */
+    public Stream<Lag> waiting(String group, String topic) {
+        return broadcasts(group, topic) ? Stream.empty() : view.lags(group, topic);
+    }
+
+    /** Returns, sorted, the {@link LagTopics} of a group, those that it has yet to begin, and those of its delayed retries. */
     public Set<String> topicsOf(String group) {
         Set<String> topics = LagTopics.of(view, group);
+        topics.addAll(readership.subscribed(group));
         countDelayed(group).keySet().forEach(queue -> topics.add(queue.topic()));
         return topics;
     }

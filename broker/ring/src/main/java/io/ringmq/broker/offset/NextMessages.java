@@ -1,5 +1,6 @@
 package io.ringmq.broker.offset;
 
+import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.filter.MessageFilter;
 import io.ringmq.broker.group.ConsumerGroups;
@@ -11,6 +12,7 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.Lag;
 import io.ringmq.broker.state.PopProgress;
 import io.ringmq.broker.state.SharedState;
+import io.ringmq.store.commitlog.OffsetRemovedException;
 import io.ringmq.store.queue.QueueEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,15 @@ public final class NextMessages {
             from = entries.isEmpty() ? lag.maxOffset() : entries.getLast().queueOffset() + 1;
         }
         return lag.maxOffset();
+    }
+
+    /** Like {@link #of}, but returns {@link #UNKNOWN} instead of refusing. */
+    public long ifAtHand(String group, String topic, Lag lag) {
+        try {
+            return of(group, topic, lag);
+        } catch (RefusedException | OffsetRemovedException unreadable) {
+            return UNKNOWN;
+        }
     }
 
     /** The members may differ, and then the owner of the lock counts. */

@@ -50,6 +50,7 @@ import io.ringmq.broker.offset.OffsetFeature;
 import io.ringmq.broker.offset.OffsetRelay;
 import io.ringmq.broker.offset.OffsetResetHandler;
 import io.ringmq.broker.offset.OffsetWire;
+import io.ringmq.broker.offset.Readership;
 import io.ringmq.broker.offset.SkipNotices;
 import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.pop.PopFeature;
@@ -411,7 +412,7 @@ final class RingFeatures {
     }
 
     private MessageCounts counts() {
-        return new MessageCounts(view, delayedRetries);
+        return new MessageCounts(view, delayedRetries, new Readership(view, membership.consumers()::profiles));
     }
 
     private NextMessages nextMessages() {

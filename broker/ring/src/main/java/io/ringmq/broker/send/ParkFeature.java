@@ -166,6 +166,10 @@ public final class ParkFeature implements Feature {
         if (notices.consumers().isBroadcasting(group)) {
             throw refusal("group " + group + " broadcasts, so its consumers keep their progress to themselves");
         }
+        if (!view.hasProgress(group, asked.topic())
+                && !notices.consumers().subscribing(asked.topic()).contains(group)) {
+            throw refusal("group " + group + " does not consume topic " + asked.topic());
+        }
         if (pops.inFlight(queue) > 0 && pops.orderedBatch(queue) == null) {
             throw refusal(
                     "group " + group

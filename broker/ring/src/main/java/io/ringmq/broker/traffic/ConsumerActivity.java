@@ -7,6 +7,7 @@ import io.ringmq.broker.state.TopicQueue;
 import io.ringmq.server.access.Right;
 import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.GroupFacts.Denial;
+import io.ringmq.server.explain.GroupFacts.Pull;
 import io.ringmq.server.explain.GroupFacts.QueueRead;
 import io.ringmq.server.explain.GroupFacts.Reader;
 import java.time.Clock;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsumerActivity {
     /** The heap size of an entry with its key and an address, apart from names, which take a byte for each character. */
-    private static final int ENTRY_BYTES = 280;
+    private static final int ENTRY_BYTES = 312;
 
+    private static final int MIN_SWAPS = 3;
     private static final int MAX_RANGES = 16;
     private static final int RANGE_BYTES = 96;
     private static final int MAX_ID_CHARS = 255;
@@ -51,11 +53,10 @@ public final class ConsumerActivity {
     private final BoundedEntries<String, Identity> identities;
     private final BoundedEntries<GroupConnection, Departure> departures;
     private final BoundedEntries<DenialKey, Refused> denials;
+    private final FailedLogins logins;
+    private final Joins joins;
 
     private record Key(String group, String topic, int queueId) {
-        static Key of(String group) {
-            return new Key(group, "", GroupFacts.ANY_QUEUE);
-        }
 
         int heapBytes() {
             return ENTRY_BYTES + group.length() + topic.length();
@@ -75,6 +76,13 @@ public final class ConsumerActivity {
         volatile long readMs;
         volatile long offset;
         volatile long progressMs = Long.MIN_VALUE;
+        volatile @Nullable String puller;
+        volatile @Nullable String formerPuller;
+        volatile long pulledMs;
+        volatile long swappedMs;
+
+        /** How often in a row the queue has gone back to its previous puller. */
+        volatile int swaps;
 
         Reads(Key key, long nowMs) {
             super(key.heapBytes(), nowMs);
@@ -89,6 +97,25 @@ public final class ConsumerActivity {
                 address = reader;
             }
             readMs = nowMs;
+        }
+
+        @SuppressWarnings("NonAtomicVolatileUpdate") // a lost count only delays a finding
+        void pulledBy(String reader, long nowMs) {
+            readBy(reader, nowMs);
+            if (!reader.equals(puller)) {
+                swaps = reader.equals(formerPuller) && nowMs - swappedMs < READ_OUTWEIGHS_MS ? swaps + 1 : 0;
+                swappedMs = nowMs;
+                formerPuller = puller;
+                puller = reader;
+            }
+            pulledMs = nowMs;
+        }
+
+        @Nullable
+        Pull lastPull(long nowMs) {
+            String last = puller;
+            boolean isShared = swaps >= MIN_SWAPS && nowMs - swappedMs < READ_OUTWEIGHS_MS;
+            return last == null ? null : new Pull(last, nowMs - pulledMs, isShared ? formerPuller : null);
         }
 
         /** A client that reconnects goes on with the same messages. Its new connection may read before its heartbeat. */
@@ -174,12 +201,22 @@ public final class ConsumerActivity {
 
     ConsumerActivity(Clock clock, LongSupplier maxBytes) {
         this.clock = clock;
-        queues = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 50);
+        queues = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 45);
+        logins = new FailedLogins(clock, () -> maxBytes.getAsLong() / 100 * 2);
+        joins = new Joins(clock, () -> maxBytes.getAsLong() / 100 * 3);
         receivers = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 25);
         clients = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 12);
         identities = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 7);
         departures = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
         denials = new BoundedEntries<>(() -> maxBytes.getAsLong() / 100 * 3);
+    }
+
+    public FailedLogins logins() {
+        return logins;
+    }
+
+    public Joins joins() {
+        return joins;
     }
 
     /** Records a consumer's heartbeat, which names the client of a connection whose other requests do not. */
@@ -214,14 +251,14 @@ public final class ConsumerActivity {
     public void pulls(Call call, String group, String topic, int queueId, long offset) {
         long nowMs = clock.millis();
         Reads reads = reads(new Key(group, topic, queueId), nowMs);
-        reads.readBy(client(call, nowMs), nowMs);
+        reads.pulledBy(client(call, nowMs), nowMs);
         reads.offset = offset;
     }
 
-    /** Records a valid pop. */
-    public void pops(Call call, String group) {
+    /** Records a pop of a topic that exists, by a group that does. */
+    public void pops(Call call, String group, String topic) {
         long nowMs = clock.millis();
-        reads(Key.of(group), nowMs).readBy(client(call, nowMs), nowMs);
+        reads(new Key(group, topic, GroupFacts.ANY_QUEUE), nowMs).readBy(client(call, nowMs), nowMs);
     }
 
     /**
@@ -328,6 +365,7 @@ public final class ConsumerActivity {
         Predicate<Key> isDeleted = key -> topics.contains(key.topic) || groups.contains(key.group);
         queues.removeIf(isDeleted);
         receivers.removeIf(isDeleted);
+        joins.deleted(groups);
     }
 
     /** Returns the last read of each queue of a group, unless its consumer has unregistered since. */
@@ -338,7 +376,12 @@ public final class ConsumerActivity {
             String address = reads.address;
             if (address != null && key.group.equals(group) && !hasLeftSince(group, address, reads.readMs)) {
                 found.add(new QueueRead(
-                        key.topic, key.queueId, address, nowMs - reads.readMs, nowMs - reads.clientSinceMs()));
+                        key.topic,
+                        key.queueId,
+                        address,
+                        nowMs - reads.readMs,
+                        nowMs - reads.clientSinceMs(),
+                        reads.lastPull(nowMs)));
             }
         });
         return found;
@@ -429,6 +472,8 @@ public final class ConsumerActivity {
                 + clients.bytes()
                 + identities.bytes()
                 + departures.bytes()
-                + denials.bytes();
+                + denials.bytes()
+                + logins.heapBytes()
+                + joins.heapBytes();
     }
 }

@@ -3,6 +3,7 @@ package io.ringmq.broker.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringmq.admin.doctor.Doctor;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
@@ -17,14 +18,17 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.access.Caller;
 import io.ringmq.server.access.Right;
+import io.ringmq.server.explain.Finding;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.History;
 import io.ringmq.server.explain.MessageExplainer;
 import io.ringmq.server.explain.MessageFacts;
 import io.ringmq.server.explain.Senders;
 import io.ringmq.server.explain.Story;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,5 +142,53 @@ class ExplanationRightsTest {
                 ClusterException.Reason.NOT_FOUND,
                 assertThrows(ClusterException.class, () -> GroupExplainer.explain(as(SecuredRing.ROOT), "cg", false))
                         .reason());
+    }
+
+    private void failToLogIn(String user, String group) {
+        Command request = Command.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP, Map.of("consumerGroup", group));
+        secured.call(Credentials.of(user, "an-outdated-secret").sign(request)).response(ResponseCode.NO_PERMISSION);
+    }
+
+    private static List<String> texts(List<Finding> findings) {
+        return findings.stream().map(finding -> finding.text().text()).toList();
+    }
+
+    @Test
+    void aWrongSecretIsTheVerdictOnAGroupThatItsConsumerCouldNotCreate() {
+        failToLogIn("shop", "invoicing");
+
+        assertEquals(
+                List.of("A consumer of group invoicing at 127.0.0.1 cannot log in as user shop: wrong secret."),
+                texts(GroupExplainer.explain(as(SecuredRing.ROOT), "invoicing", false)
+                        .findings()));
+    }
+
+    @Test
+    void theDoctorNamesAClientThatKeepsFailingButNoUnknownName() {
+        Supplier<List<String>> logins = () -> texts(new Doctor(as(SecuredRing.ROOT), null, Clock.systemUTC())
+                .checkup().findings().stream()
+                        .filter(finding -> finding.text().code().equals("failed-logins"))
+                        .toList());
+        failToLogIn("a-secret-in-the-wrong-field", "invoicing");
+        assertEquals(List.of(), logins.get());
+
+        secured.ring.timer.advance(20_000);
+        failToLogIn("a-secret-in-the-wrong-field", "invoicing");
+        assertEquals(List.of("A client at 127.0.0.1 cannot log in as user ?: unknown user."), logins.get());
+
+        secured.ring.timer.advance(120_000);
+        assertEquals(List.of(), logins.get());
+    }
+
+    @Test
+    void anOperatorsMistypedSecretIsNoConsumer() {
+        assertForbidden(() ->
+                GroupExplainer.explain(as(Credentials.of(SecuredRing.ROOT.accessKey(), "mistyped")), "billing", false));
+
+        assertEquals(
+                List.of(),
+                GroupExplainer.explain(as(SecuredRing.ROOT), "billing", false).findings().stream()
+                        .filter(finding -> finding.text().code().contains("login"))
+                        .toList());
     }
 }

@@ -62,12 +62,15 @@ class BacklogCalculatorTest {
     @Test
     void theSearchForAgesEndsWhenItHasTakenTooLong() {
         long nowMs = view.storeTimeMs("wide", 2, 0).orElseThrow() + 7;
-        assertEquals(7, new BacklogAges(view, () -> 0, nowMs).ageMs("g", Set.of("wide")));
+        assertEquals(
+                7,
+                new BacklogAges(view, () -> 0, nowMs)
+                        .ageMs("g", Set.of("wide"), backlogs().counts()));
 
         AtomicLong uptimeMs = new AtomicLong();
         BacklogAges slow = new BacklogAges(view, () -> uptimeMs.addAndGet(10), nowMs);
-        assertEquals(7, slow.ageMs("g", Set.of("wide")));
-        assertNull(slow.ageMs("g", Set.of("wide")));
+        assertEquals(7, slow.ageMs("g", Set.of("wide"), backlogs().counts()));
+        assertNull(slow.ageMs("g", Set.of("wide"), backlogs().counts()));
         assertTrue(uptimeMs.get() < 10 * QUEUES);
     }
 

@@ -7,25 +7,42 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.ringmq.admin.doctor.Doctor;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.TestCall;
+import io.ringmq.broker.metrics.ScrapedLag;
 import io.ringmq.broker.pop.DeliveryId;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopReceipt;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.FakeConnection;
+import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.cluster.ClusterClient;
 import io.ringmq.remoting.cluster.ClusterException;
 import io.ringmq.remoting.cluster.ClusterTransport;
 import io.ringmq.remoting.cluster.Rings;
 import io.ringmq.remoting.cluster.Rings.Ring;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.GroupExplainer;
+import io.ringmq.server.explain.MessageExplainer;
+import io.ringmq.server.explain.MessageFacts;
+import io.ringmq.server.inspect.ListRow;
+import io.ringmq.server.inspect.Queries;
+import io.ringmq.server.inspect.QueryResults;
+import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.server.text.Text;
 import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +87,7 @@ class GroupVerdictTest {
         for (int i = 1; i <= 20; i++) {
             test.send(0, "paid");
             test.ring.timer.advance(5_000);
-            assertEquals("healthy", verdict().code());
+            assertEquals(i == 1 ? "settling" : "healthy", verdict().code());
             test.commit("g", "t", 0, i);
         }
         assertEquals(
@@ -240,6 +257,161 @@ class GroupVerdictTest {
 
         Explanation explanation = GroupExplainer.explain(test.rings, "new", false);
         assertEquals("no-consumer", explanation.findings().get(0).text().code());
-        assertEquals(1, explanation.lag());
+        assertEquals(List.of(1L, 1L, 1L), lagByEveryMeasure("new"));
+    }
+
+    private List<String> codes() {
+        return explain().findings().stream()
+                .map(finding -> finding.text().code())
+                .toList();
+    }
+
+    @Test
+    void replacingTheConsumerPutsTheVerdictOffOnlyForAMinute() {
+        test.send(0, "paid");
+        List<String> verdicts = new ArrayList<>();
+        for (int life = 0; life < 8; life++) {
+            FakeConnection pod = new FakeConnection(51_000 + life);
+            joinAndRead(pod, "pod" + life, "*");
+            test.ring.timer.advance(15_000);
+            verdicts.add(verdict().code());
+            assertEquals(life >= 3, codes().contains("consumers-restart"), verdicts::toString);
+            test.ring.ring().connectionListener().closed(pod);
+        }
+        assertEquals(Collections.nCopies(3, "settling"), verdicts.subList(0, 3));
+        assertEquals(Collections.nCopies(5, "unfinished-message"), verdicts.subList(3, 8));
+    }
+
+    @Test
+    void consumersThatAreReplacedWhileTheyWorkAreNotBlamed() {
+        for (int life = 0; life < 12; life++) {
+            FakeConnection pod = new FakeConnection(51_000 + life);
+            test.send(0, "paid");
+            joinAndRead(pod, "pod" + life, "*");
+            test.ring.timer.advance(15_000);
+            assertEquals(life == 0 ? "settling" : "healthy", verdict().code());
+            test.commit("g", "t", 0, life + 1);
+            test.ring.ring().connectionListener().closed(pod);
+        }
+    }
+
+    @Test
+    void itIsNotTooEarlyToTellOnceAMessageHasWaitedForFiveMinutes() {
+        test.send(0, "paid");
+        test.ring.timer.advance(300_000);
+        joinAndRead(first, "c1", "*");
+        assertEquals(List.of("long-behind"), codes());
+
+        test.commit("g", "t", 0, 1);
+        assertEquals(List.of("healthy"), codes());
+    }
+
+    @Test
+    void messagesThatTheFilterRejectsDoNotBlock() {
+        test.send(0, "viewed");
+        joinAndRead(first, "c1", "paid");
+        test.ring.timer.advance(25_000);
+        assertEquals(List.of("healthy"), codes());
+    }
+
+    @Test
+    void membersThatPullAndPopAreNamed() {
+        joinAndRead(first, "c1", "*");
+        test.heartbeat(second, "c2", "g", "*");
+        test.send(0, "paid");
+        test.pop(second, "g", 1, 10_000);
+        assertEquals("pull-and-pop", verdict().code());
+        assertEquals("c2", verdict().args().get("otherClient"));
+    }
+
+    @Test
+    void membersWithDifferentModelsAreNamedWhicheverJoinsLast() {
+        joinAndRead(first, "c1", "*");
+        test.heartbeat(second, "c2", "g", "t", "*", MessageModel.BROADCASTING);
+        assertEquals(List.of("different-models"), codes());
+
+        test.heartbeat(new FakeConnection(50_004), "c3", "g", "*");
+        assertEquals("different-models", verdict().code());
+    }
+
+    @Test
+    void aMemberThatIgnoresTheOrderIsNamed() {
+        test.heartbeat(first, "c1", "g", "*");
+        test.heartbeat(second, "c2", "g", "*");
+        test.lock("g", "c1", 0);
+        test.pull(first, "g", 0, 0, "*");
+        test.pull(second, "g", 1, 0, "*");
+        test.ring.timer.advance(15_000);
+        test.pull(second, "g", 1, 0, "*");
+        assertEquals(List.of("different-order"), codes());
+
+        test.lock("g", "c2", 1);
+        assertEquals(List.of("healthy"), codes());
+    }
+
+    @Test
+    void membersThatPullOneQueueAreNamed() {
+        test.heartbeat(first, "c1", "g", "*");
+        test.heartbeat(second, "c2", "g", "*");
+        for (int round = 0; round < 4; round++) {
+            test.pull(first, "g", 0, 0, "*");
+            test.pull(second, "g", 0, 0, "*");
+            test.ring.timer.advance(15_000);
+        }
+        assertEquals(List.of("shared-queue"), codes());
+    }
+
+    private List<Long> lagByEveryMeasure(String group) {
+        Command list = test.ring
+                .handle(RecordJson.request(RequestCode.INSPECT_GROUP, new Queries.GroupQuery(group, 0, 10)))
+                .response(ResponseCode.SUCCESS);
+        QueryResults.Detail<?, ?> detail =
+                RecordJson.decode(list.body(), QueryResults.Detail.class, ListRow.GroupRow.class, Object.class);
+        return List.of(
+                Objects.requireNonNull(
+                        GroupExplainer.explain(test.rings, group, false).lag()),
+                Objects.requireNonNull(((ListRow.GroupRow) detail.row()).lag()),
+                ScrapedLag.of(test.ring, group));
+    }
+
+    @Test
+    void nothingWaitsForAGroupThatHasChangedToBroadcasting() {
+        test.send(0, "paid");
+        assertEquals(List.of(1L, 1L, 1L), lagByEveryMeasure("g"));
+
+        test.heartbeat(first, "c1", "g", "t", "*", MessageModel.BROADCASTING);
+        assertEquals(List.of(0L, 0L, 0L), lagByEveryMeasure("g"));
+    }
+
+    @Test
+    void theDoctorSaysThatItIsTooEarlyToJudgeAGroupThatIsBehind() {
+        test.send(0, "paid");
+        test.ring.timer.advance(100_000);
+        joinAndRead(first, "c1", "*");
+
+        assertEquals(
+                List.of("settling"),
+                new Doctor(test.rings, null, Clock.systemUTC())
+                        .checkup().findings().stream()
+                                .filter(finding -> "g".equals(finding.group()))
+                                .map(finding -> finding.text().code())
+                                .toList());
+    }
+
+    @Test
+    void whatAnOrderedConsumerHasPulledBehindItsBlockerStillWaits() {
+        IntStream.range(0, 2).forEach(i -> test.send(0, "paid"));
+        test.heartbeat(first, "c1", "g", "*");
+        test.lock("g", "c1", 0);
+        test.pull(first, "g", 0, 2, "*");
+        test.ring.timer.advance(25_000);
+
+        assertEquals(
+                List.of(MessageFacts.State.IN_FLIGHT, MessageFacts.State.WAITING),
+                test.ring.messages("t").stream()
+                        .map(message -> new MessageExplainer(test.rings)
+                                .stored(InMemoryRings.RING, "t", message.physicalOffset(), "g"))
+                        .map(story -> story.groups().getFirst().state())
+                        .toList());
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.offset.DelayedRetryIndex;
 import io.ringmq.broker.offset.MessageCounts;
+import io.ringmq.broker.offset.Readership;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.server.explain.History;
@@ -121,7 +122,8 @@ class LastHourTest {
                 () -> new MessageCounts(
                         view,
                         new DelayedRetryIndex(
-                                view, new StoredMessages(test.ring.group().log(), view), 1 << 20)),
+                                view, new StoredMessages(test.ring.group().log(), view), 1 << 20),
+                        new Readership(view, group -> List.of())),
                 used -> () -> 0);
         history.sample(0, 0, true);
         send(60);

@@ -1,6 +1,7 @@
 package io.ringmq.broker.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.broker.lite.LiteRing;
@@ -16,6 +17,7 @@ import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.MessageExplainer;
 import io.ringmq.server.explain.MessageFacts.State;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,7 +96,7 @@ class LiteVerdictTest {
         join("one");
         lite.subscribe("one", "a");
         lite.send("a0");
-        assertEquals(List.of("healthy"), codes());
+        assertEquals(List.of("settling"), codes());
         test.ring.timer.advance(60_000);
         assertEquals(List.of("lite-unread"), codes());
     }
@@ -150,5 +152,29 @@ class LiteVerdictTest {
         assertEquals(
                 List.of(State.WAITING, State.CONSUMED, State.IN_FLIGHT, State.UNKNOWN),
                 IntStream.range(0, 4).mapToObj(this::stateOf).toList());
+    }
+
+    @Test
+    void theFirstMessageOfALiteTopicWaitsForASubscriberThatHasGoneAway() {
+        lite.subscribe("one", "a", "b");
+        lite.sync("one", Kind.REMOVE, "b").result();
+        lite.sync("one", Kind.REMOVE_ALL).result();
+        lite.send("b0");
+        assertEquals(List.of("lite-unclaimed"), codes());
+
+        lite.send("a0");
+        assertEquals(List.of("no-consumer"), codes());
+        assertEquals(1, explain().lag());
+    }
+
+    @Test
+    void aLiteTopicWithoutMessagesIsForgottenAfterThreeDays() {
+        lite.subscribe("one", "a");
+        lite.sync("one", Kind.REMOVE_ALL).result();
+        test.ring.timer.advance(TimeUnit.HOURS.toMillis(70));
+        assertNotEquals(0, lite.view().bytes());
+
+        test.ring.timer.advance(TimeUnit.HOURS.toMillis(4));
+        assertEquals(0, lite.view().bytes());
     }
 }

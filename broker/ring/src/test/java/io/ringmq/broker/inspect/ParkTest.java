@@ -11,6 +11,7 @@ import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.cluster.ClusterException;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
@@ -100,6 +101,8 @@ class ParkTest {
         assertRefused("is at offset 2", "g", "t", 3);
         assertRefused("no message at offset 4", "g", "t", 4);
         assertRefused("no group", "typo", "t", 2);
+        test.heartbeat(new FakeConnection(50_003), "c2", "other", "elsewhere", "*", MessageModel.CLUSTERING);
+        assertRefused("does not consume", "other", "t", 0);
         assertNull(test.ring.ring().view().topic(TopicNames.deadLetter("g")));
     }
 

@@ -156,7 +156,11 @@ public record GroupClient(TestRing ring, String group) {
     public MessageCounts counts(long maxReadBytes) {
         SharedState view = ring.parts().shared();
         StoredMessages stored = new StoredMessages(ring.group().log(), view);
-        return new MessageCounts(view, new DelayedRetryIndex(view, stored, ring.heapBytes), maxReadBytes);
+        return new MessageCounts(
+                view,
+                new DelayedRetryIndex(view, stored, ring.heapBytes),
+                new Readership(view, group -> List.of()),
+                maxReadBytes);
     }
 
     public GroupRow row() {

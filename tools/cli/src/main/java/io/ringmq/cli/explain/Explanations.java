@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prints explanations. With {@code --json} they are the records of the HTTP API. */
 public final class Explanations {
@@ -111,8 +112,8 @@ public final class Explanations {
                         basis(event.basis())));
         OutputTable groups = new OutputTable("group", "state", "failures", "client", "basis");
         story.groups()
-                .forEach(group -> groups.row(
-                        group.group(), state(group), group.failures(), group.client(), basis(group.basis())));
+                .forEach(group ->
+                        groups.row(group.group(), state(group), failures(group), group.client(), basis(group.basis())));
         section(events);
         section(groups);
         if (story.groups().isEmpty() && !story.pending()) {
@@ -129,6 +130,13 @@ public final class Explanations {
                     "If a group should have received it, 'ringmq group explain GROUP' checks the filters of its members.");
         }
         noteUnreachable(story.unreachable());
+    }
+
+    /** An ordered consumer retries without telling the ring. */
+    private static @Nullable Integer failures(GroupState group) {
+        return group.state() == MessageFacts.State.IN_FLIGHT && group.failures() == 0
+                ? null
+                : Integer.valueOf(group.failures());
     }
 
     private static String state(GroupState group) {
