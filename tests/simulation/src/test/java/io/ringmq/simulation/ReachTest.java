@@ -81,6 +81,7 @@ class ReachTest {
                     "request AUTH_LIST_ACL",
                     "request AUTH_LIST_USER"),
             new Rare(List.of("users"), List.of("crash-nameserver"), "record HINT_USER"),
+            new Rare(List.of("verdicts"), List.of(), "record LITE_PARK", "request PARK_MESSAGE"),
             new Rare(List.of("waiting-rows"), List.of("retention"), "record DROP_TOMBSTONES", "record MARK_ROWS"));
 
     private final Catalog catalog = Catalog.all();
