@@ -157,6 +157,8 @@ final class TroubledGroups implements AutoCloseable {
     private void startOrdered(Client client, String group, Object... options) {
         if (client.equals(grpc)) {
             stage.shell().ok("group create " + group + " --ordered");
+            // A group that an operator creates starts behind the messages that are staged for it.
+            stage.admin().groups().reset(group, group, ResetTarget.earliest());
         }
         client.program.start(group, "a", client.orderedKind, options);
     }
