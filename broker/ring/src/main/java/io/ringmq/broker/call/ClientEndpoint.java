@@ -1,7 +1,5 @@
 package io.ringmq.broker.call;
 
-import io.ringmq.remoting.body.MessageQueue;
-import io.ringmq.remoting.protocol.Language;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -33,9 +31,6 @@ public interface ClientEndpoint {
 
     /** Notifies a consumer that it must rebalance. The notification is dropped if the connection is closed. */
     void membersChanged(String group);
-
-    /** Makes a consumer drop what it has pulled from a queue, and continue at an offset. Only remoting clients can. */
-    default void resetOffset(String group, MessageQueue queue, long offset, Language language) {}
 
     /** Tells a consumer that another has taken over one of its lite topics. Only gRPC clients have those. */
     default void evictedFrom(String liteTopic) {}

@@ -47,7 +47,7 @@ public record RemotingEndpoint(Connection connection) implements ClientEndpoint 
                         .oneway());
     }
 
-    @Override
+    /** Makes a consumer drop what it has pulled from a queue, and continue at an offset. */
     public void resetOffset(String group, MessageQueue queue, long offset, Language language) {
         ResetOffsetHeader header = new ResetOffsetHeader(group, queue.topic(), queue.queueId(), offset, -1, true);
         Map<MessageQueue, Long> offsets = Map.of(queue, offset);

@@ -1,6 +1,7 @@
 package io.ringmq.broker.group;
 
 import io.ringmq.broker.call.ClientEndpoint;
+import io.ringmq.broker.offset.Readership;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
 import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import java.util.HashMap;
@@ -71,6 +72,14 @@ public final class ConsumerGroups {
     /** Returns the profile of each member of a group that has reported one. */
     public List<ConsumerProfile> profiles(String group) {
         return members.profiles(group);
+    }
+
+    /** Returns how each member of a group reads. */
+    public List<Readership.Member> readers(String group) {
+        return profiles(group).stream()
+                .map(profile -> new Readership.Member(
+                        profile.isBroadcasting(), profile.subscriptions().keySet()))
+                .toList();
     }
 
     /** Returns the profile that a member has reported, or null. */

@@ -10,6 +10,7 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicQueue;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -64,6 +66,7 @@ public final class OffsetFeature implements Feature {
      * @param subscriptions the subscriptions of connected consumers
      * @param requestedStart returns the start of a group's connected push consumers, or null
      * @param arrivals wakes waiting pulls and pops, so that they see a reset
+     * @param skipped is told when a reset moves a single queue forward
      */
     public OffsetFeature(
             RingServices ring,
@@ -73,7 +76,7 @@ public final class OffsetFeature implements Feature {
             Function<String, @Nullable ConsumeFromWhere> requestedStart,
             OffsetCommits commits,
             OffsetResetHandler.Arrivals arrivals,
-            SkipNotices notices,
+            Consumer<OffsetCommit> skipped,
             Supplier<MessageCounts> counts) {
         Proposals proposals = ring.proposals();
         view = ring.view();
@@ -90,7 +93,7 @@ public final class OffsetFeature implements Feature {
         OffsetResetBatcher batcher =
                 new OffsetResetBatcher(proposals, topics.creations().catalogBudgets(), arrivals, runtime.workers());
         resetHandler =
-                new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts, notices);
+                new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts, skipped);
         copyHandler = new OffsetCopyHandler(proposals, view, topics, batcher, subscriptions, counts);
         query = new OffsetQuery(proposals, ring.view(), commits, requestedStart, runtime);
     }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ public final class OffsetResetHandler {
     private final LargeResponses responses;
     private final OffsetResetBatcher offsets;
     private final Supplier<MessageCounts> counts;
-    private final SkipNotices notices;
+    private final Consumer<OffsetCommit> skipped;
 
     /** Wakes the pulls and pops of a queue as if messages had arrived up to an offset. */
     @FunctionalInterface
@@ -64,8 +65,8 @@ public final class OffsetResetHandler {
             LargeResponses responses,
             OffsetResetBatcher offsets,
             Supplier<MessageCounts> counts,
-            SkipNotices notices) {
-        this.notices = notices;
+            Consumer<OffsetCommit> skipped) {
+        this.skipped = skipped;
         this.ringName = ringName;
         this.view = view;
         this.topics = topics;
@@ -106,7 +107,7 @@ public final class OffsetResetHandler {
                                 .next();
         offsets.reset(call, fences, resets, call.responding(response -> response), () -> {
             if (skips) {
-                notices.skipped(resets.getFirst());
+                skipped.accept(resets.getFirst());
             }
             return request.reply(ResponseCode.SUCCESS, null).withBody(body);
         });

@@ -1,6 +1,5 @@
 package io.ringmq.broker.offset;
 
-import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.state.RetentionCommand;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.Topic;
@@ -22,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Readership {
     private final SharedState view;
-    private final Function<String, List<ConsumerProfile>> members;
+    private final Function<String, List<Member>> members;
     private @Nullable Map<String, Set<String>> unstarted;
 
-    /** @param members returns the profiles of a group's connected consumers */
-    public Readership(SharedState view, Function<String, List<ConsumerProfile>> members) {
+    /** A connected consumer. */
+    public record Member(boolean broadcasts, Set<String> topics) {}
+
+    /** @param members returns a group's connected consumers */
+    public Readership(SharedState view, Function<String, List<Member>> members) {
         this.view = view;
         this.members = members;
     }
@@ -42,8 +44,8 @@ public final class Readership {
     Set<String> subscribed(String group) {
         Set<String> topics = new HashSet<>(unstarted().getOrDefault(group, Set.of()));
         members.apply(group).stream()
-                .filter(member -> !member.isBroadcasting())
-                .flatMap(member -> member.subscriptions().keySet().stream())
+                .filter(member -> !member.broadcasts)
+                .flatMap(member -> member.topics.stream())
                 .distinct()
                 .filter(topic -> !TopicNames.isRetry(topic) && view.topic(topic) != null)
                 .forEach(topics::add);
@@ -52,9 +54,9 @@ public final class Readership {
 
     /** Returns whether a group has connected consumers of a topic, all of which keep their progress to themselves. */
     boolean broadcasts(String group, String topic) {
-        List<ConsumerProfile> all = members.apply(group);
-        return all.stream().allMatch(ConsumerProfile::isBroadcasting)
-                && all.stream().anyMatch(member -> member.subscriptions().containsKey(topic));
+        List<Member> all = members.apply(group);
+        return all.stream().allMatch(Member::broadcasts)
+                && all.stream().anyMatch(member -> member.topics.contains(topic));
     }
 
     private Map<String, Set<String>> unstarted() {

@@ -29,6 +29,8 @@ import io.ringmq.broker.forward.InFlightLeaderCalls;
 import io.ringmq.broker.forward.LeaderForwarder;
 import io.ringmq.broker.group.GroupFeature;
 import io.ringmq.broker.group.GroupMembers;
+import io.ringmq.broker.group.NextMessages;
+import io.ringmq.broker.group.SkipNoticeWire;
 import io.ringmq.broker.inspect.BacklogFeature;
 import io.ringmq.broker.inspect.ExplainFeature;
 import io.ringmq.broker.inspect.InspectFeature;
@@ -44,14 +46,12 @@ import io.ringmq.broker.metrics.ServiceMetrics;
 import io.ringmq.broker.offset.ConsumptionRates;
 import io.ringmq.broker.offset.DelayedRetryIndex;
 import io.ringmq.broker.offset.MessageCounts;
-import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.offset.OffsetFeature;
 import io.ringmq.broker.offset.OffsetRelay;
 import io.ringmq.broker.offset.OffsetResetHandler;
 import io.ringmq.broker.offset.OffsetWire;
 import io.ringmq.broker.offset.Readership;
-import io.ringmq.broker.offset.SkipNotices;
 import io.ringmq.broker.offset.StalePositions;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopLimits;
@@ -412,7 +412,7 @@ final class RingFeatures {
     }
 
     private MessageCounts counts() {
-        return new MessageCounts(view, delayedRetries, new Readership(view, membership.consumers()::profiles));
+        return new MessageCounts(view, delayedRetries, new Readership(view, membership.consumers()::readers));
     }
 
     private NextMessages nextMessages() {
@@ -424,7 +424,7 @@ final class RingFeatures {
             pulls.messagesArrived(topic, queueId, maxOffset);
             pops.messagesArrived(topic, queueId, maxOffset);
         };
-        SkipNotices notices = new SkipNotices(ring, parts.locks(), membership.consumers());
+        SkipNoticeWire notices = new SkipNoticeWire(ring, parts.locks(), membership.consumers());
         all.add(new ParkFeature(
                 ring, records, commits, this::nextMessages, parts.lite().view(), parts.pops(), arrivals, notices));
         all.add(new OffsetFeature(
@@ -435,7 +435,7 @@ final class RingFeatures {
                 membership.consumers()::requestedStart,
                 commits,
                 arrivals,
-                notices,
+                notices::skipped,
                 this::counts));
         all.add(new LockFeature(group, proposals, parts.locks(), commits, forwarder, runtime));
         all.add(new GroupFeature(

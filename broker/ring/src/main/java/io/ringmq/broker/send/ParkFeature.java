@@ -3,16 +3,16 @@ package io.ringmq.broker.send;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.ColdReadException;
 import io.ringmq.broker.call.RemotingCall;
+import io.ringmq.broker.group.NextMessages;
+import io.ringmq.broker.group.SkipNoticeWire;
 import io.ringmq.broker.lite.Cursor;
 import io.ringmq.broker.lite.LiteCommand;
 import io.ringmq.broker.lite.LiteGroup;
 import io.ringmq.broker.lite.LiteView;
 import io.ringmq.broker.message.MessageRecords;
-import io.ringmq.broker.offset.NextMessages;
 import io.ringmq.broker.offset.OffsetCommits;
 import io.ringmq.broker.offset.OffsetResetHandler;
 import io.ringmq.broker.offset.OffsetWire;
-import io.ringmq.broker.offset.SkipNotices;
 import io.ringmq.broker.pop.GroupQueue;
 import io.ringmq.broker.pop.PopState;
 import io.ringmq.broker.runtime.Feature;
@@ -65,7 +65,7 @@ public final class ParkFeature implements Feature {
     private final LiteView lite;
     private final PopState pops;
     private final OffsetResetHandler.Arrivals arrivals;
-    private final SkipNotices notices;
+    private final SkipNoticeWire notices;
 
     /**
      * Where a group stands, and how it moves past a message.
@@ -89,7 +89,7 @@ public final class ParkFeature implements Feature {
             LiteView lite,
             PopState pops,
             OffsetResetHandler.Arrivals arrivals,
-            SkipNotices notices) {
+            SkipNoticeWire notices) {
         this.ring = ring;
         this.records = records;
         this.commits = commits;

@@ -1,7 +1,6 @@
-package io.ringmq.broker.offset;
+package io.ringmq.broker.group;
 
-import io.ringmq.broker.group.ConsumerGroups;
-import io.ringmq.broker.group.GroupMember;
+import io.ringmq.broker.call.RemotingEndpoint;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.lock.QueueLock;
 import io.ringmq.broker.service.RingServices;
@@ -12,7 +11,7 @@ import io.ringmq.remoting.body.MessageQueue;
  * Tells an ordered stock consumer that an operator has moved its queue past a message. Such a consumer learns of a reset
  * from its next pull, but it does not pull while its buffer is full, and a pull at the new offset looks as if it knew.
  */
-public record SkipNotices(RingServices ring, LockView locks, ConsumerGroups consumers) {
+public record SkipNoticeWire(RingServices ring, LockView locks, ConsumerGroups consumers) {
     /** Notifies the owner of the queue's lock, unless a waiting pull of it reveals the reset. Does not block. */
     public void skipped(OffsetCommit reset) {
         String group = reset.group();
@@ -21,9 +20,9 @@ public record SkipNotices(RingServices ring, LockView locks, ConsumerGroups cons
         long end = ring.view().maxOffset(reset.topic(), reset.queueId());
         boolean pullReveals = reset.offset() < end
                 && ring.traffic().consumers().pullerOf(group, reset.topic(), reset.queueId(), end - 1) != null;
-        if (owner != null && !pullReveals) {
+        if (owner != null && !pullReveals && owner.endpoint() instanceof RemotingEndpoint endpoint) {
             MessageQueue queue = new MessageQueue(reset.topic(), ring.identity().ringName(), reset.queueId());
-            owner.endpoint().resetOffset(group, queue, reset.offset(), owner.language());
+            endpoint.resetOffset(group, queue, reset.offset(), owner.language());
         }
     }
 }

@@ -1,11 +1,8 @@
-package io.ringmq.broker.offset;
+package io.ringmq.broker.group;
 
 import io.ringmq.broker.call.RefusedException;
 import io.ringmq.broker.filter.FilterCompiler;
 import io.ringmq.broker.filter.MessageFilter;
-import io.ringmq.broker.group.ConsumerGroups;
-import io.ringmq.broker.group.ConsumerProfile;
-import io.ringmq.broker.group.Subscription;
 import io.ringmq.broker.lock.LockView;
 import io.ringmq.broker.lock.QueueLock;
 import io.ringmq.broker.message.StoredMessages;
