@@ -30,7 +30,7 @@ enum ConsumerKind {
             "org.apache.rocketmq.client.consumer.store.RemoteBrokerOffsetStore@";
 
     /**
-     * Judges a Java consumer by the properties in its response to GET_CONSUMER_RUNNING_INFO. To lock a queue, or to find by time where a queue without an offset starts, a client
+     * Judges a Java consumer by the properties in its response to GET_CONSUMER_RUNNING_INFO. To lock a queue, a client
      * needs a leader under the queue's broker name. A broadcasting consumer has another offset store, and a pull consumer no retry topic.
      *
      * @param version the ordinal of the client's release
@@ -41,7 +41,6 @@ enum ConsumerKind {
         }
         boolean suitable = "CONSUME_PASSIVELY".equals(properties.get("PROP_CONSUME_TYPE"))
                 && "false".equals(properties.get("PROP_CONSUMEORDERLY"))
-                && !(fetchesWhenAsked(version) && "CONSUME_FROM_TIMESTAMP".equals(properties.get("consumeFromWhere")))
                 && properties.getOrDefault("offsetStore", "").startsWith(STOCK_OFFSET_STORE)
                 && KNOWN_STRATEGY
                         .matcher(properties.getOrDefault("allocateMessageQueueStrategy", ""))

@@ -3,8 +3,12 @@ package io.ringmq.broker.failover;
 import io.ringmq.broker.call.ClientEndpoint;
 import io.ringmq.broker.failover.RunningInfoQueries.Member;
 import io.ringmq.broker.group.ConsumerGroups;
+import io.ringmq.broker.group.ConsumerProfile;
 import io.ringmq.broker.group.GroupMember;
+import io.ringmq.broker.traffic.ConsumerActivity;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumeFromWhere;
+import io.ringmq.remoting.body.HeartbeatBodies.ConsumeType;
 import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.protocol.Language;
 import java.util.EnumSet;
@@ -15,10 +19,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out the {@link ConsumerKind} of each connected consumer. A heartbeat does not say whether a consumer is ordered, so each Java consumer is
- * asked once. Thread-safe.
+ * Finds out the {@link ConsumerKind} of each connected consumer. A heartbeat does not say whether a consumer is ordered, so each Java push consumer is
+ * asked once, if that is safe. Thread-safe.
  */
 final class ConsumerKinds {
     /** The most members that one round asks. */
@@ -31,12 +36,14 @@ final class ConsumerKinds {
     private static final int MAX_WAITING_BYTES = 8 << 20;
 
     private final ConsumerGroups consumers;
+    private final ConsumerActivity activity;
     private final Executor executor;
     private final RunningInfoQueries queries = new RunningInfoQueries();
     private final Map<Member, ConsumerKind> known = new ConcurrentHashMap<>();
     private final AtomicInteger waitingBytes = new AtomicInteger();
 
-    ConsumerKinds(ConsumerGroups consumers, Executor executor) {
+    ConsumerKinds(ConsumerGroups consumers, ConsumerActivity activity, Executor executor) {
+        this.activity = activity;
         this.consumers = consumers;
         this.executor = executor;
     }
@@ -90,9 +97,23 @@ final class ConsumerKinds {
         if (member.endpoint().clientId() != null) {
             return Optional.of(ConsumerKind.FINDS_LEADER);
         }
-        return member.language() == Language.JAVA
-                ? Optional.ofNullable(known.get(new Member(group, member.endpoint())))
-                : Optional.of(ConsumerKind.POLLS);
+        if (member.language() != Language.JAVA) {
+            return Optional.of(ConsumerKind.POLLS);
+        }
+        if (mayLackOffsets(consumers.profileOfMember(group, member.clientId()))) {
+            return Optional.of(activity.isStock(member.endpoint()) ? ConsumerKind.POLLS : ConsumerKind.FINDS_LEADER);
+        }
+        return Optional.ofNullable(known.get(new Member(group, member.endpoint())));
+    }
+
+    /**
+     * Returns whether a consumer may hold queues without an offset, and so must not be asked. For its running info it would query those offsets, from
+     * release 5.2 on in the thread pool that must also receive the responses. On one processor it then times out, reconnects, and is asked again.
+     */
+    private static boolean mayLackOffsets(@Nullable ConsumerProfile profile) {
+        return profile != null
+                && (profile.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                        || profile.consumeFromWhere() == ConsumeFromWhere.CONSUME_FROM_TIMESTAMP);
     }
 
     /**

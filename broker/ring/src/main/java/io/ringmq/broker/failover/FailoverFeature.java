@@ -81,7 +81,7 @@ public final class FailoverFeature implements Feature {
         this.registration = registration;
         view = ring.view();
         runtime = ring.runtime();
-        kinds = new ConsumerKinds(membership.consumers(), runtime.executor());
+        kinds = new ConsumerKinds(membership.consumers(), ring.traffic().consumers(), runtime.executor());
         leaders = new RoutedLeaders(runtime.nameservers(), runtime.uptimeMs(), this::routeChanged);
         queues = new WatchQueues(polling.inTotal() / POLL_SHARE, leaders::epoch, runtime);
         refresh = new RouteRefresh(membership, watched, runtime.timer(), runtime.executor());

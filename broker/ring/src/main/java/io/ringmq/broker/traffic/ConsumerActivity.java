@@ -458,6 +458,12 @@ public final class ConsumerActivity {
         return queues.hasDroppedSince(clock.millis() - 2 * GroupFacts.BEHIND_MS);
     }
 
+    /** Returns whether a stock remoting client has asked for messages on a connection. */
+    public boolean isStock(ClientEndpoint endpoint) {
+        Client client = clients.get(endpoint.hostAndPort());
+        return client != null && client.isStock;
+    }
+
     /** Returns whether a stock remoting client has asked for messages within a time. */
     public boolean hasStockClients(long withinMs) {
         long sinceMs = clock.millis() - withinMs;

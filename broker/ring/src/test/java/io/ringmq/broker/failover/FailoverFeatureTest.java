@@ -25,6 +25,7 @@ import io.ringmq.remoting.body.HeartbeatBodies.ProducerData;
 import io.ringmq.remoting.body.RouteBodies.QueueData;
 import io.ringmq.remoting.body.RouteBodies.TopicRoute;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumerRunningInfoHeader;
+import io.ringmq.remoting.header.LeaderFields;
 import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
@@ -147,21 +148,39 @@ class FailoverFeatureTest {
             leave(old);
         }
 
-        Map<String, String> byTime = new HashMap<>(PUSH);
-        byTime.put("consumeFromWhere", "CONSUME_FROM_TIMESTAMP");
-        FakeConnection withoutOffset = join(Language.JAVA, V5_1_4, byTime);
-        assertEquals(0, watchQueues());
-        leave(withoutOffset);
-
         join(Language.GO, V5_5_0, PUSH);
         assertEquals(0, watchQueues());
         assertEquals(List.of(new Pause("g", Kind.CONSUMER)), pauses());
     }
 
+    /** Its running info would ask the broker for the missing offsets, in the thread that must receive the responses. */
+    @ParameterizedTest
+    @CsvSource({"CONSUME_ACTIVELY, CONSUME_FROM_LAST_OFFSET", "CONSUME_PASSIVELY, CONSUME_FROM_TIMESTAMP"})
+    void aConsumerWhoseQueuesMayLackOffsetsIsNotAsked(String type, String start) {
+        FakeConnection member = join(
+                Language.JAVA,
+                V5_5_0,
+                Map.of("PROP_CONSUME_TYPE", type, "consumeFromWhere", start, "PROP_CLIENT_VERSION", "V5_5_0"));
+        ring.handle(Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*")), member)
+                .response();
+        assertEquals(0, queries);
+        assertEquals(0, watchQueues());
+        assertEquals(List.of(new Pause("g", Kind.CONSUMER)), pauses());
+    }
+
+    @Test
+    void anSdkConsumerThatStartsAtATimeDoesNotPause() {
+        FakeConnection member = join(Map.of("consumeFromWhere", "CONSUME_FROM_TIMESTAMP"));
+        Command pull = Command.request(RequestCode.PULL_MESSAGE, TestRing.pullHeader("t", 0, "*"));
+        ring.handle(LeaderFields.redirectable(pull), member).response();
+        assertEquals(0, watchQueues());
+        assertEquals(List.of(), pauses());
+    }
+
     @Test
     void aMemberThatHasNotRespondedChangesNothing() {
         FakeConnection silent = new FakeConnection(40_000);
-        heartbeat(silent, Language.JAVA, V5_5_0);
+        heartbeat(silent, Language.JAVA, V5_5_0, PUSH);
         join(PUSH);
         assertEquals(0, watchQueues());
     }
@@ -324,17 +343,17 @@ class FailoverFeatureTest {
             return CompletableFuture.completedFuture(
                     request.reply(ResponseCode.SUCCESS, null).withBody(new RunningInfoBody(properties, null).encode()));
         };
-        heartbeat(member, language, version);
+        heartbeat(member, language, version, properties);
         settle();
         return member;
     }
 
-    private void heartbeat(FakeConnection from, Language language, int version) {
+    private void heartbeat(FakeConnection from, Language language, int version, Map<String, String> properties) {
         ConsumerData group = new ConsumerData(
                 "g",
-                ConsumeType.CONSUME_PASSIVELY,
+                ConsumeType.valueOf(properties.getOrDefault("PROP_CONSUME_TYPE", "CONSUME_PASSIVELY")),
                 MessageModel.CLUSTERING,
-                ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
+                ConsumeFromWhere.valueOf(properties.getOrDefault("consumeFromWhere", "CONSUME_FROM_LAST_OFFSET")),
                 List.of(),
                 false);
         HeartbeatBody body = new HeartbeatBody(from.id(), List.of(), List.of(group), 0, false);
