@@ -57,6 +57,7 @@ class MissingRingIT {
             group list; group describe billing; group explain billing; group history billing; group create fresh
             group change billing --max-retries 3; group reset billing both --to last --yes; group delete billing --yes
             dead-letters list; dead-letters resend billing --all --yes; dead-letters dismiss billing --all --yes
+            group park billing both --ring ring-1 --queue 0 --offset 0; timed list both; timed count both; timed recall both --key k --yes
             loss list; loss dismiss; message both --key k
             user list; user describe shop; user create fresh --secret-file fresh.yml --generate; acl list; acl allow shop Pub Topic:both
             quota list; quota set topic both --messages-in 1000; quota delete topic both
@@ -106,6 +107,7 @@ class MissingRingIT {
             "admin users preview",
             "cluster init",
             "cluster add-node",
+            "cluster haproxy",
             "cluster renew",
             "cluster secrets",
             "cluster metrics-token",

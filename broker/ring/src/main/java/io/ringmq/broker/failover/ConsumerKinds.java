@@ -13,6 +13,7 @@ import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.protocol.Language;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,17 +30,25 @@ final class ConsumerKinds {
     /** The most members that one round asks. */
     static final int MAX_QUERIES = 256;
 
+    private static final int MAX_UNANSWERED = 4 * MAX_QUERIES;
+
     /** A stock consumer reports about 400 bytes for each of its queues. A larger response is not parsed. */
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
 
     /** Beyond this size of the responses that wait for the executor, further ones are dropped, and their members asked again. */
     private static final int MAX_WAITING_BYTES = 8 << 20;
 
+    /** A client that has not responded is left alone for this long, also on a new connection, because the query may have stalled it. */
+    static final long RETRY_MS = 120_000;
+
     private final ConsumerGroups consumers;
     private final ConsumerActivity activity;
     private final Executor executor;
     private final RunningInfoQueries queries = new RunningInfoQueries();
     private final Map<Member, ConsumerKind> known = new ConcurrentHashMap<>();
+    /** When each client was asked, by its group and id, until it responds. */
+    private final Map<List<String>, Long> unansweredMs = new ConcurrentHashMap<>();
+
     private final AtomicInteger waitingBytes = new AtomicInteger();
 
     ConsumerKinds(ConsumerGroups consumers, ConsumerActivity activity, Executor executor) {
@@ -49,7 +58,8 @@ final class ConsumerKinds {
     }
 
     /** Asks the members whose kind is unknown, and forgets those that have left. */
-    void update() {
+    void update(long nowMs) {
+        unansweredMs.values().removeIf(askedMs -> nowMs - askedMs >= RETRY_MS);
         Set<Member> present = new HashSet<>();
         int asked = 0;
         for (String group : consumers.groups()) {
@@ -57,6 +67,8 @@ final class ConsumerKinds {
                 present.add(new Member(group, member.endpoint()));
                 if (asked < MAX_QUERIES
                         && kind(group, member).isEmpty()
+                        && unansweredMs.size() < MAX_UNANSWERED
+                        && unansweredMs.putIfAbsent(List.of(group, member.clientId()), nowMs) == null
                         && queries.ask(group, member, response -> received(group, member, response))) {
                     asked++;
                 }
@@ -67,6 +79,7 @@ final class ConsumerKinds {
 
     private void received(String group, GroupMember member, ClientEndpoint.Response response) {
         Member key = new Member(group, member.endpoint());
+        unansweredMs.remove(List.of(group, member.clientId()));
         int bytes = response.body().remaining();
         if (bytes > MAX_RESPONSE_BYTES) {
             known.put(key, ConsumerKind.POLLS);
@@ -137,5 +150,6 @@ final class ConsumerKinds {
 
     void clear() {
         known.clear();
+        unansweredMs.clear();
     }
 }

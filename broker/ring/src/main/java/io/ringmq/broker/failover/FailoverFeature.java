@@ -154,7 +154,7 @@ public final class FailoverFeature implements Feature {
         }
         if (!ring.forwarder().isBehindOneAddress()) {
             registerSilentFollowers();
-            kinds.update();
+            kinds.update(runtime.uptimeMs().getAsLong());
         }
         if (view.featureLevel() >= FeatureLevel.LEVEL_6) {
             mark();

@@ -30,6 +30,7 @@ import io.ringmq.remoting.header.OffsetHeaders.OffsetResponseHeader;
 import io.ringmq.remoting.header.OffsetHeaders.QueryConsumerOffsetHeader;
 import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
 import io.ringmq.remoting.protocol.Command;
+import io.ringmq.remoting.protocol.ConnectionClosedException;
 import io.ringmq.remoting.protocol.Header;
 import io.ringmq.remoting.protocol.HeaderEncoding;
 import io.ringmq.remoting.protocol.Language;
@@ -183,6 +184,20 @@ class FailoverFeatureTest {
         heartbeat(silent, Language.JAVA, V5_5_0, PUSH);
         join(PUSH);
         assertEquals(0, watchQueues());
+    }
+
+    @Test
+    void aClientThatAQueryHasStalledIsNotAskedAgainAtOnce() {
+        for (int connection = 0; connection < 3; connection++) {
+            FakeConnection sameClient = new FakeConnection(40_000);
+            sameClient.client = request -> {
+                queries++;
+                return CompletableFuture.failedFuture(new ConnectionClosedException("timed out"));
+            };
+            heartbeat(sameClient, Language.JAVA, V5_5_0, PUSH);
+            settle();
+        }
+        assertEquals(1, queries);
     }
 
     @Test
