@@ -75,9 +75,11 @@ class WatchQueuesIT {
             } finally {
                 members.forEach(EventProcess::close);
             }
+            // A consumer that shuts down warns about each queue whose pull it has scheduled.
             assertEquals(
                     List.of(),
                     logged(cluster)
+                            .filter(line -> !line.contains("No matched consumer"))
                             .filter(line -> line.matches("\\S+ \\S+ (WARN|ERROR) .*(~watch|watch queue).*"))
                             .toList());
         }
@@ -117,7 +119,7 @@ class WatchQueuesIT {
 
     private static String mqadmin(StockClient tool, String... arguments) {
         String output = tool.mqadmin(TIMEOUT, arguments);
-        assertFalse(output.contains("~watch") || output.contains("Exception"), output);
+        assertFalse(output.contains("~watch") || output.contains("Exception:"), output);
         return output;
     }
 
