@@ -34,6 +34,7 @@ export interface Sent {
 export interface Matches {
   items: Waiting[];
   resumeAt: number | null;
+  cursor: string | null;
 }
 
 export interface Held {

@@ -7,7 +7,7 @@ import { Action, ChangeForm, isForbidden } from "../components/change";
 import { FilterForm, Input, TopicInput } from "../components/controls";
 import { Card, Empty, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { MessageTable, messageKey } from "../components/message-list";
-import { type Column, column, figure, PagedTable, paging, Table } from "../components/table";
+import { type Column, CursorPager, column, cursor, figure, PagedTable, paging, Table } from "../components/table";
 import { bytes, count, dateTime, instant, plain } from "../format";
 import { type Phrase, t } from "../i18n/text";
 import { currentRoute, href } from "../route";
@@ -68,7 +68,7 @@ function WaitingList(kind: Kind) {
       <Heading title={t(kind.title)} />
       <p class="muted">{t(kind.about)}</p>
       <Card>
-        <FilterForm parse={(typed) => ({ topic: typed.topic?.trim(), search: typed.search?.trim(), from: null })}>
+        <FilterForm parse={(typed) => ({ topic: typed.topic?.trim(), search: typed.search?.trim() })}>
           <TopicInput initial={topic} required />
           <Input label="Message id or key" name="search" defaultValue={search} wide />
           <button type="submit" class="primary">
@@ -97,24 +97,24 @@ function OfCluster(kind: Kind) {
 
 /** This view refreshes rarely, because a search scans the waiting messages one by one. */
 function OfTopic(kind: Kind) {
-  const { topic, search, from } = currentRoute().query;
-  const found = useApi<Matches>(`${kind.path}/find`, { topic, search, from }, EVERY_MS.verdicts);
+  const { topic, search } = currentRoute().query;
+  const found = useApi<Matches>(`${kind.path}/find`, { topic, search, cursor: cursor() }, EVERY_MS.verdicts);
   return (
-    <Loaded from={found}>
-      {({ items, resumeAt }) => (
-        <>
-          <Table<Waiting> rows={items} {...table(kind)} />
-          {resumeAt !== null && (
-            <Notice tone="info">
-              {t("The search stopped at messages due {time}.", { time: instant(resumeAt) })}{" "}
-              <a href={href([kind.path], { topic, search, from: Math.max(resumeAt, Number(from ?? 0) + 1) })}>
-                {t("Continue the search")}
-              </a>
-            </Notice>
-          )}
-        </>
-      )}
-    </Loaded>
+    <>
+      <Loaded from={found}>
+        {({ items, resumeAt }) => (
+          <>
+            <Table<Waiting> rows={items} {...table(kind)} />
+            {resumeAt !== null && (
+              <Notice tone="info">
+                {t("The search stopped at messages due {time}.", { time: instant(resumeAt) })}
+              </Notice>
+            )}
+          </>
+        )}
+      </Loaded>
+      <CursorPager next={found.response?.data.cursor} loading={found.loading} />
+    </>
   );
 }
 

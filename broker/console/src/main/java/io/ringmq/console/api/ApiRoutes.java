@@ -15,6 +15,7 @@ import io.ringmq.console.api.RequestAuthenticator.Offers;
 import io.ringmq.console.api.RequestAuthenticator.Session;
 import io.ringmq.console.api.Route.Effect;
 import io.ringmq.console.api.Route.Endpoint;
+import io.ringmq.console.api.WaitingCursor.Matches;
 import io.ringmq.console.cluster.ClusterView;
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
 import io.ringmq.remoting.cluster.StorageRules;
@@ -26,7 +27,6 @@ import io.ringmq.server.explain.Story;
 import io.ringmq.server.inspect.ListRow.GroupRow;
 import io.ringmq.server.inspect.ListRow.TopicRow;
 import io.ringmq.server.inspect.LiteQueries;
-import io.ringmq.server.inspect.QueryResults.Matches;
 import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
 import java.util.LinkedHashMap;
@@ -336,7 +336,7 @@ final class ApiRoutes {
     }
 
     private void routePendingMessages() {
-        String search = "topic search? from?:time limit?:integer";
+        String search = "topic search? from?:time cursor? limit?:integer";
         get("timers", "List timed messages", PAGE, page(Waiting.class), MessageEndpoints::timers);
         get("timers/find", "Find timed messages", search, json(Matches.class), TIMED::find);
         get("timer", "Get a timed message", MESSAGE + " dueAt:int64", json(WaitingDetail.class), TIMED::open);

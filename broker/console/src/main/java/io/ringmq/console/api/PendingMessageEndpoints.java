@@ -1,20 +1,18 @@
 package io.ringmq.console.api;
 
+import io.ringmq.console.api.WaitingCursor.Matches;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.message.RecallHandle;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.server.inspect.Queries;
 import io.ringmq.server.inspect.Queries.WaitingLocation;
 import io.ringmq.server.inspect.Queries.WaitingSearch;
-import io.ringmq.server.inspect.QueryResults.Matches;
-import io.ringmq.server.inspect.QueryResults.Waiting;
 import io.ringmq.server.inspect.QueryResults.WaitingDetail;
+import io.ringmq.server.inspect.QueryResults.WaitingPage;
 import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.server.inspect.TimedMessages;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /**
  * The endpoints that find, open and recall messages that are not yet visible to consumers.
@@ -25,36 +23,28 @@ record PendingMessageEndpoints(boolean transactions) {
     static final PendingMessageEndpoints TIMED = new PendingMessageEndpoints(false);
     static final PendingMessageEndpoints TRANSACTIONAL = new PendingMessageEndpoints(true);
 
-    /**
-     * Searches all rings. Matches beyond the point where any ring stopped scanning are deferred to the next response.
-     */
     Matches find(RequestScopedClient client, Parameters params) {
-        WaitingSearch search = new WaitingSearch(
-                params.text("topic"),
-                transactions,
-                params.text("search", "").strip(),
-                params.time("from", 0),
-                params.limit());
-        Collection<Matches> rings = client.requireFound(
-                        client.queryLeaders(RecordJson.request(RequestCode.FIND_WAITING, search), Matches.class),
-                        "topic",
-                        search.topic())
-                .values();
-        List<Waiting> all = rings.stream()
-                .flatMap(ring -> ring.items().stream())
-                .sorted(Comparator.comparingLong(Waiting::dueAt))
-                .toList();
-        Long resumeAt = Stream.concat(
-                        rings.stream().map(Matches::resumeAt).filter(Objects::nonNull),
-                        all.stream().skip(search.limit()).map(Waiting::dueAt))
-                .min(Comparator.naturalOrder())
-                .orElse(null);
-        return new Matches(
-                all.stream()
-                        .filter(item -> resumeAt == null || item.dueAt() <= resumeAt)
-                        .limit(search.limit())
-                        .toList(),
-                resumeAt);
+        String topic = params.text("topic");
+        String search = params.text("search", "").strip();
+        int limit = params.limit();
+        WaitingCursor from = params.has("cursor")
+                ? WaitingCursor.parse(params.text("cursor"))
+                : WaitingCursor.before(params.time("from", 0));
+        Map<String, WaitingPage> rings = client.queryLeaders(
+                client.ringNames(),
+                ring -> RecordJson.request(
+                                RequestCode.FIND_WAITING,
+                                new WaitingSearch(
+                                        topic,
+                                        transactions,
+                                        search,
+                                        from.in(ring).dueMs(),
+                                        limit))
+                        .withField(
+                                Queries.FROM_POSITION,
+                                Long.toString(from.in(ring).position())),
+                body -> RecordJson.decode(body, WaitingPage.class));
+        return from.page(client.requireFound(rings, "topic", topic), limit);
     }
 
     WaitingDetail open(RequestScopedClient client, Parameters params) {
