@@ -1,6 +1,7 @@
 import type { TopicConfig } from "../api/action-types";
 import type { LiteTopic, LiteTopics } from "../api/explain-types";
-import { EVERY_MS, useApi } from "../api/hooks";
+import { EVERY_MS, ONCE, useApi } from "../api/hooks";
+import { isForbidden } from "../components/change";
 import { Search, useSettled } from "../components/controls";
 import { Card, Facts, Loaded } from "../components/layout";
 import { CursorPager, column, cursor, figure, PAGE_SIZE, Table } from "../components/table";
@@ -8,13 +9,23 @@ import { count, dateTime } from "../format";
 import { t } from "../i18n/text";
 import { currentRoute, href } from "../route";
 
+/** Returns whether a topic is a parent of lite topics, or undefined if the user may not read its settings. */
 export function useIsParent(topic: string) {
   const configs = useApi<TopicConfig[]>("topic/config", { name: topic }, EVERY_MS.surveys);
+  if (isForbidden(configs.error)) return undefined;
   return configs.response?.data.some(({ attributes }) => attributes["message.type"] === "LITE") ?? false;
 }
 
 export function LiteTopicsCard({ topic }: { topic: string }) {
-  return useIsParent(topic) ? <LiteTopicList key={topic} topic={topic} /> : null;
+  const isParent = useIsParent(topic);
+  if (isParent === undefined) return <ListIfAny topic={topic} />;
+  return isParent ? <LiteTopicList topic={topic} /> : null;
+}
+
+/** The right Sub suffices for the list, which a ring refuses for any other topic. */
+function ListIfAny({ topic }: { topic: string }) {
+  const { response } = useApi<LiteTopics>("topic/lite-topics", { name: topic, limit: 0 }, ONCE);
+  return response ? <LiteTopicList topic={topic} /> : null;
 }
 
 function LiteTopicList({ topic }: { topic: string }) {

@@ -53,7 +53,7 @@ export function SendMessage({ topic }: { topic: string }) {
       <TextArea label="Body" name="body" rows={5} required />
       <Check name="base64" label={t("The body is written in Base64")} />
       <div class="fields even">
-        {isParent && <Input label="Lite topic" name="liteTopic" required />}
+        {isParent !== false && <Input label="Lite topic" name="liteTopic" required={isParent} />}
         <Input label="Tag" name="tag" />
         <Input label="Keys" name="keys" />
         <Input label="Delay in seconds" name="delaySeconds" placeholder={t("90, or 2 hours")} />
