@@ -41,7 +41,7 @@ export interface Resource<T> {
 type Load<T> = (signal: AbortSignal) => Promise<ApiResponse<T>>;
 
 /** The last response stays visible during an outage, but not once the resource is deleted or forbidden. */
-const isOutage = (error: unknown) => error instanceof ApiError && (error.status === null || error.status >= 500);
+export const isOutage = (error: unknown) => error instanceof ApiError && (error.status === null || error.status >= 500);
 
 /**
  * Loads now, and again `everyMs` after each response, so a view never has two requests in flight. A hidden tab sends no

@@ -1,7 +1,7 @@
 import { type ComponentChildren as Children, createContext, Fragment } from "preact";
 import { useCallback, useContext, useLayoutEffect, useState } from "preact/hooks";
 import { ApiError, get, send, url } from "../api/client";
-import { CHANGED, FROZEN, type Resource, useResource } from "../api/hooks";
+import { CHANGED, EVERY_MS, FROZEN, isOutage, type Resource, useResource } from "../api/hooks";
 import type { ApiResponse } from "../api/types";
 import { isOutdated } from "../i18n/text";
 import type { Query } from "../route";
@@ -47,12 +47,19 @@ export function BasesProvider({ children }: { children: Children }) {
 /** Reads something that the dialog's change depends on. */
 export function useBasis<T>(path: string, query: Query, counts = false): Resource<T> {
   const { refusals, register } = useBases();
-  const target = `${url(path, query)}#${refusals}`;
+  const [retries, setRetries] = useState(0);
+  const target = `${url(path, query)}#${refusals}.${retries}`;
   const read = useResource(
     useCallback((signal) => get<T>(target, signal), [target]),
     FROZEN,
   );
-  const { loading } = read;
+  // Without a response the change would be neither previewed nor checked, so it waits for one.
+  const failed = !read.loading && isOutage(read.error);
+  useLayoutEffect(() => {
+    const timer = failed ? setTimeout(() => setRetries((n) => n + 1), EVERY_MS.lists) : undefined;
+    return () => clearTimeout(timer);
+  }, [failed]);
+  const loading = read.loading || failed;
   const version = read.response?.version;
   useLayoutEffect(() => register({ version, loading, counts }), [register, version, loading, counts]);
   return read;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.ringmq.client.consumer.ConsumeOutcome;
 import io.ringmq.client.consumer.PushConsumer;
@@ -226,6 +228,36 @@ class ConsoleEveryPageIT {
 
     @Test
     @LongRun
+    void liteTopicsNeedNoRightToReadTheSettings() {
+        node.user("chatter", "Pub,Sub Topic:chats");
+        try (ConsoleTab tab = logIn("chatter")) {
+            visit(tab, "topics/chats");
+            assertThat(tab.rows("Lite topics")).hasCount(ROWS - 1);
+            tab.named(AriaRole.BUTTON, "Send a message").click();
+            input(tab, "body").fill("hello");
+            input(tab, "liteTopic").fill("chat-10");
+            submit(tab);
+            assertThat(tab.dialog()).containsText("Stored in ring-0");
+        }
+    }
+
+    @Test
+    @LongRun
+    void aChangeWaitsForItsPreview() {
+        try (ConsoleTab tab = logIn("admin")) {
+            visit(tab, "groups/till");
+            tab.page().route(url -> url.contains("/reset-preview"), Route::abort, new Page.RouteOptions().setTimes(1));
+            tab.named(AriaRole.BUTTON, "Reset offsets").click();
+            assertThat(tab.dialog().locator(".notice.bad")).isVisible();
+            assertThat(tab.dialog().locator("button.primary")).isDisabled();
+            elapse(tab);
+            assertThat(tab.dialog()).containsText("Will be skipped");
+            assertThat(tab.dialog().locator("button.primary")).isEnabled();
+        }
+    }
+
+    @Test
+    @LongRun
     void aLiteTopicListsItsOwnMessages() {
         try (ConsoleTab tab = logIn("admin")) {
             visit(tab, "topics?create=true");
@@ -414,7 +446,15 @@ class ConsoleEveryPageIT {
                 tab.main().locator("pre").evaluateAll("commands => commands.forEach(each => each.hidden = true)");
                 assertChinese(route, tab.main().innerText().replaceAll("ringmq( [a-z-]+)+", ""));
             }
-            refuse(tab, "topics", "创建主题", "name=no good", "name=ok retention=soon", "retention=6M", "retention=9999d");
+            refuse(
+                    tab,
+                    "topics",
+                    "创建主题",
+                    "name=TBW102",
+                    "name=no good",
+                    "name=ok retention=soon",
+                    "retention=6M",
+                    "retention=9999d");
             refuse(tab, "topics/shop", "修改", "sizeLimit=10", "sizeLimit=big", "sizeLimit= writeQueues=9");
             refuse(tab, "topics/chats", "修改", "readQueues=4 writeQueues=4");
             refuse(
@@ -426,7 +466,8 @@ class ConsoleEveryPageIT {
                     "delaySeconds= queue=9",
                     "queue= properties=DELAY=1");
             refuse(tab, "topics/chats", "发送消息", "body=x liteTopic=中", "liteTopic=a delaySeconds=5");
-            refuse(tab, "groups", "创建消费组", "name=组", "name=till");
+            refuse(tab, "groups", "创建消费组", "name=TOOLS_CONSUMER", "name=组", "name=till");
+            refuse(tab, "topics/config", "发送消息", "body=x");
             refuse(tab, "tables", "创建表", "name=a.b", "name=shop");
             refuse(tab, "tables/config", "写入键", "key=k10", "key=new ttlMs=0");
             assertThat(tab.dialog()).containsText("存活时间（秒）：必须在 0.001 秒到");
