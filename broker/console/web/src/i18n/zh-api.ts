@@ -262,7 +262,7 @@ export const zhExplanations: Record<string, string> = {
   "pause-old-producer": "生产者组 {group} 使用的客户端版本较旧，故障切换后发送最多会失败 30 秒。",
   "pause-old-producer-cure": "使用 rocketmq-client 4.9.8，或 5.1 及更高版本。",
   "pause-producer": "生产者组 {group} 向顺序主题发送、使用单向发送或不是 Java 客户端，故障切换后发送最多可能失败 30 秒。",
-  "pause-producer-cure": "在 Java 客户端中调用 setPollNameServerInterval(1000)，或为复制环配置统一地址。",
+  "pause-producer-cure": "在 Java 客户端中调用 setPollNameServerInterval(1000)，或让生产者使用同一进程中某个 Push 消费者的 instanceName。否则请为复制环配置统一地址。",
   "open-to-others": "节点 {node} 未受保护：{detail}",
   "open-to-others-cure": "启用 TLS 和访问控制。",
   "zones-unknown": "复制环 {ring} 的节点未声明可用区，因此未检查其分布。",

@@ -206,7 +206,8 @@ public final class Diagnosis {
     private String explainUnreachable(String address) {
         return switch (portProbe.apply(address)) {
             case YES ->
-                "runs and takes no part. If it has lost its disk: " + rejoinCommands(ring, address)
+                "runs and takes no part, which is normal while it starts. If it has lost its disk: "
+                        + rejoinCommands(ring, address)
                         + ", unless it does that itself (rejoinVolume). If not, its log tells why";
             case NO ->
                 "is down; start it, or give its place to another node with: ringmq admin replace " + address

@@ -443,7 +443,7 @@ public enum Cause {
     PAUSE_PRODUCER(
             INFO,
             "The sends of producer group {group} could fail for up to 30 s after a failover, because they go to an ordered topic, are one-way, or do not come from Java.",
-            "Call setPollNameServerInterval(1000) in a Java client, or give the ring one address.",
+            "In a Java client, call setPollNameServerInterval(1000), or give the producer the instanceName of a push consumer in its process. Otherwise give the ring one address.",
             ""),
     OPEN_TO_OTHERS(WARNING, "Node {node} is not secured: {detail}", "Turn on TLS and access control.", ""),
     ZONES_UNKNOWN(

@@ -83,7 +83,7 @@ final class RouteHandlers {
     /** Returns the route of a topic, in the JSON dialect that the client's release reads. */
     Command route(Command request, Connection connection) {
         GetRouteInfoHeader header = GetRouteInfoHeader.parse(request);
-        boolean sendsBrokerName = BrokerNames.areSentBy(request.language(), request.version());
+        boolean sendsBrokerName = request.language().namesBroker(request.version());
         boolean isRepeated = TopicNames.isRetry(header.topic()) && !askedForRetryTopic.add(connection);
         boolean clientFindsLeaders = LeaderFields.requestsPlainRoute(request);
         RouteTable table = tableFor(header.topic(), clientFindsLeaders);

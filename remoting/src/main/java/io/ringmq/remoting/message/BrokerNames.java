@@ -1,6 +1,5 @@
 package io.ringmq.remoting.message;
 
-import io.ringmq.remoting.protocol.Language;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +26,6 @@ public final class BrokerNames {
 
     private static final int MAX_RING_NAME = 64;
 
-    private static final int V4_9_5 = 403;
-    private static final int V5_0_0 = 413;
-    private static final int V5_1_0 = 433;
-
     /** Describes the names that {@link #isRingName} accepts. */
     public static final String RING_NAME_RULE = "a name that starts with a letter and has at most " + MAX_RING_NAME
             + " letters, digits, '-' and '_', optionally prefixed with room@ for clients that allocate"
@@ -51,16 +46,6 @@ public final class BrokerNames {
     /** Returns the name under which the route of a retry topic lists a ring's watch queues (docs/adr/0076). */
     public static String watch(String ringName) {
         return ringName + WATCH_SUFFIX;
-    }
-
-    /**
-     * Returns whether a client includes the broker name in its requests. Only such a client gets standby and watch names, because a ring
-     * could not tell their queues from its own.
-     *
-     * @param version the ordinal of the client's release
-     */
-    public static boolean areSentBy(Language language, int version) {
-        return language == Language.JAVA && (version >= V5_1_0 || (version >= V4_9_5 && version < V5_0_0));
     }
 
     /** Returns whether a name has the form of a standby name, which no ring may use as its own. */

@@ -17,6 +17,10 @@ public enum Language {
     RUST(12),
     NODE_JS(13);
 
+    private static final int V4_9_5 = 403;
+    private static final int V5_0_0 = 413;
+    private static final int V5_1_0 = 433;
+
     private static final Language[] ALL = values();
 
     private final int number;
@@ -38,6 +42,16 @@ public enum Language {
             }
         }
         return OTHER;
+    }
+
+    /**
+     * Returns whether a client includes the broker name in its requests. Only such a client gets standby and watch names, because a ring could not
+     * tell their queues from its own.
+     *
+     * @param version the ordinal of the client's release
+     */
+    public boolean namesBroker(int version) {
+        return this == JAVA && (version >= V5_1_0 || (version >= V4_9_5 && version < V5_0_0));
     }
 
     /** Returns the language's number in a binary header, which equals its ordinal. */

@@ -60,6 +60,7 @@ class ReachTest {
                     "request RESET_LITE_TOPIC"),
             new Rare(List.of("lite"), List.of("retention"), "record LITE_KEEP"),
             new Rare(List.of("raw-pops"), List.of(), "request QUERY_ASSIGNMENT"),
+            new Rare(List.of("sends"), List.of("upgrade"), "request RAISE_FEATURE_LEVEL"),
             new Rare(List.of("replies"), List.of(), "request SEND_REPLY_MESSAGE", "request SEND_REPLY_MESSAGE_V2"),
             new Rare(List.of("retries"), List.of("reset-offsets"), "record FENCE_RETRIES"),
             new Rare(

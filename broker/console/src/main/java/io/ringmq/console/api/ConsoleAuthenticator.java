@@ -45,8 +45,22 @@ public interface ConsoleAuthenticator {
         return null;
     }
 
+    /** The audit log, under the name of one caller. */
+    interface Audited {
+        /** Writes an action that no ring checks to the audit log. */
+        void audit(String action, String subject, String outcome);
+
+        /** Like {@link #audit}, but rate-limited, for actions that a user can repeat indefinitely. */
+        void auditRepeatable(String action, String subject, String outcome);
+
+        /** Writes a refused or failed action to the audit log. */
+        default void auditFailure(String action, String subject, String reason) {
+            audit(action, subject, "failed: " + reason);
+        }
+    }
+
     /** A user who has logged in. */
-    interface Principal {
+    interface Principal extends Audited {
         /** Returns the user's name, or null in a cluster without users. */
         @Nullable
         String user();
@@ -74,16 +88,5 @@ public interface ConsoleAuthenticator {
 
         /** Marks a request so that the receiving ring checks this user's permissions. */
         Command onBehalf(Command request);
-
-        /** Writes an action that no ring checks to the audit log. */
-        void audit(String action, String subject, String outcome);
-
-        /** Like {@link #audit}, but rate-limited, for actions that a user can repeat indefinitely. */
-        void auditRepeatable(String action, String subject, String outcome);
-
-        /** Writes a refused or failed action to the audit log. */
-        default void auditFailure(String action, String subject, String reason) {
-            audit(action, subject, "failed: " + reason);
-        }
     }
 }

@@ -6,41 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringmq.console.cluster.ClusterView;
-import io.ringmq.remoting.protocol.Command;
-import io.ringmq.remoting.protocol.ConnectionFailedException;
-import io.ringmq.server.access.AddressRange;
-import io.ringmq.server.access.AuthProxy;
-import io.ringmq.server.access.AuthProxy.GroupMapping;
 import io.ringmq.server.access.GuessLimit;
-import io.ringmq.server.admin.AdminKey;
-import io.ringmq.server.http.HttpRequest;
 import io.ringmq.server.http.HttpResponse;
-import io.ringmq.server.inspect.RecordJson;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,72 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the console's authentication and request checks, with a cluster that never responds. */
-class ConsoleServerTest {
-    private static final String KEY = "0123456789abcdef0123456789abcdef";
-    private static final String STRANGE_HOST = "rebound.example:5557";
-
-    private final AtomicLong uptimeMs = new AtomicLong();
-    private final Map<String, String> headers =
-            new HashMap<>(Map.of("host", "localhost:5557", "content-type", "application/json"));
-    private final TestUsers users = new TestUsers();
-    private final ConsoleServer server;
-    private final Set<String> repeated = new HashSet<>();
-    private boolean tls = true;
-    private InetAddress from = InetAddress.getLoopbackAddress();
-    private volatile CompletableFuture<Command> response =
-            CompletableFuture.failedFuture(new ConnectionFailedException("no network"));
-
+class ConsoleServerTest extends ConsoleServerFixture {
     ConsoleServerTest(@TempDir Path directory) {
-        ClusterView.LocalNode home = new ClusterView.LocalNode(
-                "c", "n0", List.of("ns:1"), Map.of("a:1", "n0"), Map.of("ring-0", "a:2"), AdminKey.of(KEY));
-        ClusterView cluster = new ClusterView(
-                home,
-                (address, request, timeoutMs) -> response.copy().orTimeout(timeoutMs, TimeUnit.MILLISECONDS),
-                new ClusterView.Time(Clock.systemUTC(), uptimeMs::get),
-                new Random(1));
-        server = new ConsoleServer(cluster, users, directory, new Random(2));
-    }
-
-    @AfterEach
-    void close() {
-        server.close();
-    }
-
-    private HttpResponse send(String method, String target, String body) {
-        String[] parts = target.split("[?&]");
-        Map<String, String> query = Stream.of(parts)
-                .skip(1)
-                .map(pair -> pair.split("="))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-        return server.handle(new HttpRequest(
-                        method,
-                        target.startsWith("/") ? parts[0] : "/api/v1/" + parts[0],
-                        query,
-                        Map.copyOf(headers),
-                        repeated,
-                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
-                        new InetSocketAddress(from, 1),
-                        tls))
-                .join();
-    }
-
-    private HttpResponse get(String target) {
-        return send("GET", target, "");
-    }
-
-    private static JsonNode json(HttpResponse response) {
-        return RecordJson.decode(ByteBuffer.wrap(response.body()), JsonNode.class);
-    }
-
-    private String login(String body) {
-        String cookie =
-                Objects.requireNonNull(send("POST", "session", body).headers().get("Set-Cookie"));
-        headers.put("cookie", "other=1; " + cookie.split(";")[0]);
-        return cookie;
-    }
-
-    private String loginWithKey() {
-        return login("{'adminKey':'" + KEY + "'}");
+        super(directory);
     }
 
     @Test
@@ -264,20 +181,6 @@ class ConsoleServerTest {
         assertTrue(tried > 10);
     }
 
-    private void basic(String credentials) {
-        headers.put(
-                "authorization",
-                "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    private String code(String target) {
-        return json(get(target)).at("/error/code").asText();
-    }
-
-    private String user() {
-        return json(get("session")).at("/data/user").asText();
-    }
-
     @Test
     void basicWithTheAdminKeyMayChangeAndOpensNoSession() {
         basic("anyone:" + KEY + "\n");
@@ -353,164 +256,6 @@ class ConsoleServerTest {
         headers.remove("x-requested-with");
         login("{'user':'ada','secret':'right'}");
         assertEquals(200, get("rings").status());
-    }
-
-    private void trustProxy() throws IOException {
-        users.enforced = true;
-        users.proxy = new AuthProxy(
-                List.of(AddressRange.parse("192.0.2.0/30")),
-                "Remote-User",
-                "Remote-Groups",
-                ',',
-                List.of(GroupMapping.parse("平台 组=operator"), GroupMapping.parse("staff=viewer")),
-                List.of());
-        from = InetAddress.getByName("192.0.2.1");
-    }
-
-    @Test
-    void theHeadersOfAProxyCountOnlyFromItsAddress() throws IOException {
-        users.enforced = true;
-        headers.putAll(Map.of("remote-user", "ada", "x-forwarded-user", "ada", "remote-groups", "staff"));
-        assertEquals("login-required", code("rings"));
-        trustProxy();
-        assertEquals("ada", user());
-        headers.put("x-forwarded-for", "192.0.2.1");
-        for (String other : List.of("192.0.2.4", "127.0.0.1", "::1")) {
-            from = InetAddress.getByName(other);
-            assertEquals("login-required", code("rings"));
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {"bob;guests, staff;viewer", "bob;staff,平台 组;operator", "bob;staffers;null"})
-    void theFirstMappingOfAPersonsGroupsApplies(String person, String groups, String user) throws IOException {
-        trustProxy();
-        headers.put("remote-user", person);
-        headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
-        assertEquals(user, user());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"ada,ada", "'',null", "eve,null"})
-    void aSessionEndsWhenTheProxyNamesAnotherPersonOrNobody(String next, String user) throws IOException {
-        trustProxy();
-        headers.put("remote-user", "bob");
-        login("{'user':'admin','secret':'right'}");
-        assertEquals("admin", user());
-        headers.put("remote-user", next);
-        assertEquals(user, user());
-        headers.put("remote-user", "bob");
-        assertEquals("unknown-proxy-user", code("rings"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        STRANGE_HOST + ",false,403",
-        "127.0.0.1.example,false,403",
-        STRANGE_HOST + ",true,200",
-        "MQ.example:8443,false,200",
-        "localhost:5557,false,200",
-        "[::1]:5557,false,200"
-    })
-    void aProxyOnLoopbackCountsOnlyUnderItsOwnNames(String host, boolean encrypted, int status) {
-        users.enforced = true;
-        users.proxy = new AuthProxy(
-                List.of(AddressRange.parse("127.0.0.1")),
-                "Remote-User",
-                "Remote-Groups",
-                ',',
-                List.of(),
-                List.of("mq.example"));
-        tls = encrypted;
-        headers.putAll(Map.of("remote-user", "ada", "host", host));
-        assertEquals(status, get("rings").status());
-    }
-
-    @Test
-    void theDescriptionKeepsThePrefixOfAProxy() {
-        String api = json(get("openapi.json")).at("/servers/0/url").asText();
-        assertEquals(
-                "/mq/api/v1/",
-                URI.create("https://host/mq/api/v1/openapi.json").resolve(api).getPath());
-    }
-
-    @Test
-    void aPersonBehindATrustedProxyUsesUpOnlyItsOwnGuesses() throws IOException {
-        trustProxy();
-        headers.put("remote-user", "eve");
-        int checked = 0;
-        for (int i = 0; i < 200; i++) {
-            headers.put("x-forwarded-for", "10.0.0." + i);
-            checked +=
-                    send("POST", "session", "{'user':'admin','secret':'wrong'}").status() == 401 ? 1 : 0;
-        }
-        assertEquals(GuessLimit.PER_CLIENT, checked);
-        headers.put("remote-user", "bob");
-        login("{'user':'admin','secret':'right'}");
-    }
-
-    @Test
-    void aNodeWithOutdatedUsersAdmitsNobodyAndKeepsItsSessions() throws IOException {
-        trustProxy();
-        users.current = false;
-        basic("ada:right");
-        assertEquals("unavailable", code("rings"));
-        headers.put("remote-user", "ada");
-        assertEquals("unavailable", code("rings"));
-        users.current = true;
-        login("{'user':'admin','secret':'right'}");
-        users.current = false;
-        assertEquals("unavailable", code("rings"));
-        users.current = true;
-        assertEquals("admin", user());
-    }
-
-    @Test
-    void groupsWithoutAPersonLetNobodyIn() throws IOException {
-        trustProxy();
-        headers.put("remote-groups", "staff");
-        assertEquals("login-required", code("rings"));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {"ada\u3000;guests", "\u2003ada;guests", "bob;guests,staff\u3000"})
-    void aNameWithAUnicodeSpaceIsAnotherName(String person, String groups) throws IOException {
-        trustProxy();
-        headers.put("remote-user", new String(person.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
-        headers.put("remote-groups", new String(groups.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
-        assertEquals("unknown-proxy-user", code("rings"));
-    }
-
-    @Test
-    void aPersonWithoutAUserIsNamedAndCanStillLogIn() throws IOException {
-        trustProxy();
-        headers.put("remote-user", "bob");
-        assertEquals("unknown-proxy-user", code("rings"));
-        login("{'user':'admin','secret':'right'}");
-        assertEquals("admin", user());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"Remote-User", "Remote-Groups"})
-    void aProxyThatAddsToTheClientsHeaderLetsNobodyIn(String header) throws IOException {
-        trustProxy();
-        headers.put("remote-user", "ada");
-        repeated.add(header.toLowerCase(Locale.ROOT));
-        assertEquals(header, json(get("rings")).at("/error/args/name").asText());
-    }
-
-    @Test
-    void anotherSiteCannotUseWhatAProxyOrABrowserAdds() throws IOException {
-        trustProxy();
-        headers.put("sec-fetch-site", "cross-site");
-        basic("ada:right");
-        assertEquals("cross-origin", code("rings"));
-        headers.put("remote-user", "ada");
-        assertEquals("cross-origin", code("rings"));
     }
 
     @ParameterizedTest

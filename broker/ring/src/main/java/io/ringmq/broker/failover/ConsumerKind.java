@@ -1,6 +1,5 @@
 package io.ringmq.broker.failover;
 
-import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.protocol.Language;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -51,7 +50,7 @@ enum ConsumerKind {
         // Before 5.3, all pulls wait while a client connects to a silent node, so such a client must be able to leave
         // that node.
         boolean isSafe = fetchesWhenAsked(version) || version >= V5_3_0;
-        return isSafe && BrokerNames.areSentBy(Language.JAVA, version) ? WATCHES : TOO_OLD;
+        return isSafe && Language.JAVA.namesBroker(version) ? WATCHES : TOO_OLD;
     }
 
     /**

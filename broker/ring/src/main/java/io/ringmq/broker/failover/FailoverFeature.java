@@ -85,7 +85,7 @@ public final class FailoverFeature implements Feature {
         leaders = new RoutedLeaders(runtime.nameservers(), runtime.uptimeMs(), this::routeChanged);
         queues = new WatchQueues(polling.inTotal() / POLL_SHARE, leaders::epoch, runtime);
         refresh = new RouteRefresh(membership, watched, runtime.timer(), runtime.executor());
-        pauses = new Pauses(membership, kinds, ring.traffic().producers(), view, ordered, this::isEnabled);
+        pauses = new Pauses(membership, kinds, ring.traffic().producers(), view, ordered, watched, this::isEnabled);
         polls = runtime.timer().every("the poll of the routed leaders", POLL_MS, Runnable::run, this::poll);
     }
 

@@ -6,9 +6,9 @@ import io.ringmq.broker.group.GroupMembers;
 import io.ringmq.broker.state.CatalogView;
 import io.ringmq.broker.state.OrderedTopics;
 import io.ringmq.broker.state.TopicConfig;
+import io.ringmq.broker.state.WatchedGroups;
 import io.ringmq.broker.traffic.ProducerActivity;
 import io.ringmq.broker.traffic.ProducerActivity.StockSender;
-import io.ringmq.remoting.message.BrokerNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.protocol.Language;
 import io.ringmq.server.explain.Outlook;
@@ -35,6 +35,7 @@ record Pauses(
         ProducerActivity producers,
         CatalogView catalog,
         OrderedTopics ordered,
+        WatchedGroups watched,
         BooleanSupplier isEnabled) {
     List<Pause> list(Visibility visibility) {
         Stream<Pause> consumers = membership.consumers().groups().stream()
@@ -73,6 +74,13 @@ record Pauses(
                     .all(group)
                     .forEach(member -> connected.put(member.endpoint().address(), member));
         }
+        // A producer that shares its client instance with a consumer also shares that consumer's routes.
+        watched.groups()
+                .forEach(group -> membership
+                        .consumers()
+                        .members(group)
+                        .values()
+                        .forEach(member -> connected.remove(member.endpoint().address())));
         return producers.stockSenders().stream()
                 .filter(sender -> visibility.topic(sender.topic()) && !TopicNames.isRetry(sender.topic()))
                 .flatMap(sender -> Optional.ofNullable(connected.get(sender.address()))
@@ -87,8 +95,6 @@ record Pauses(
         if (member.language() != Language.JAVA || sender.hasOneway() || (topic != null && ordered.flags(topic) != 0)) {
             return Optional.of(Kind.PRODUCER);
         }
-        return BrokerNames.areSentBy(member.language(), member.version())
-                ? Optional.empty()
-                : Optional.of(Kind.OLD_PRODUCER);
+        return member.language().namesBroker(member.version()) ? Optional.empty() : Optional.of(Kind.OLD_PRODUCER);
     }
 }

@@ -21,6 +21,7 @@ import io.ringmq.remoting.body.GroupBodies.GroupList;
 import io.ringmq.remoting.body.HeartbeatBodies.CheckClientBody;
 import io.ringmq.remoting.body.HeartbeatBodies.GroupSubscriptionBody;
 import io.ringmq.remoting.body.HeartbeatBodies.SubscriptionBody;
+import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.body.TopicBodies.TopicList;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumerConnectionListHeader;
 import io.ringmq.remoting.header.GroupHeaders.GetConsumerListHeader;
@@ -184,16 +185,24 @@ public final class GroupFeature implements Feature {
                 ? viaLeader
                 : (request, responder) -> {
                     String group = GetConsumerListHeader.parse(request).consumerGroup();
-                    viaLeader.handle(request, new MappingResponder(responder, response -> {
-                        Set<String> all = new TreeSet<>(consumers.members(group).keySet());
-                        if (response.code() == ResponseCode.SUCCESS) {
-                            all.addAll(ConsumerListBody.decode(response.body()).consumerIdList());
-                        } else if (!(NO_CONSUMER + group).equals(response.remark())) {
-                            return response;
-                        }
-                        return memberList(request, group, all);
-                    }));
+                    viaLeader.handle(
+                            request,
+                            new MappingResponder(responder, response -> withOwnMembers(request, group, response)));
                 };
+    }
+
+    private Command withOwnMembers(Command request, String group, Command ofLeader) {
+        Set<String> all = new TreeSet<>(consumers.members(group).keySet());
+        if (ofLeader.code() != ResponseCode.SUCCESS) {
+            return (NO_CONSUMER + group).equals(ofLeader.remark()) ? memberList(request, group, all) : ofLeader;
+        }
+        try {
+            all.addAll(ConsumerListBody.decode(ofLeader.body()).consumerIdList());
+            return memberList(request, group, all);
+        } catch (MalformedBodyException e) {
+            return request.reply(
+                    ResponseCode.SYSTEM_ERROR, "the leader's list of members is malformed: " + e.getMessage());
+        }
     }
 
     /** GET_CONSUMER_CONNECTION_LIST (203): returns a group's consumers and subscriptions, for tools. */

@@ -86,9 +86,7 @@ public record RingParts(
         TimerState timers = TimerState.load(store, shared);
         TransactionState transactions = TransactionState.load(store, shared);
         QueueLocks locks = QueueLocks.load(store, shared);
-        OrderedTopics ordered = OrderedTopics.load(store, shared);
-        locks.onLock(ordered::consumedInOrder);
-        pops.onOrderedPop(ordered::consumedInOrder);
+        OrderedTopics ordered = loadOrdered(store, shared, locks, pops);
         WatchedGroups watched = WatchedGroups.load(store, shared);
         Hints hints = Hints.load(store);
         VerifyTrigger marks = new VerifyTrigger();
@@ -140,5 +138,12 @@ public record RingParts(
                 producers,
                 rows,
                 deletions);
+    }
+
+    private static OrderedTopics loadOrdered(StateStore store, SharedState shared, QueueLocks locks, PopState pops) {
+        OrderedTopics ordered = OrderedTopics.load(store, shared);
+        locks.onLock(ordered::consumedInOrder);
+        pops.onOrderedPop(ordered::consumedInOrder);
+        return ordered;
     }
 }

@@ -129,6 +129,8 @@ public final class ParkFeature implements Feature {
             if (results.getLast() instanceof ApplyResult.Skipped) {
                 throw refusal("the group has just moved; ask 'ringmq group explain' whether it is still blocked");
             }
+            // The next message has not had its turn yet, so no verdict may blame it.
+            ring.traffic().consumers().advanced(asked.consumerGroup(), asked.topic(), asked.queueId());
             if (head.reset != null) {
                 notices.skipped(head.reset);
                 arrivals.messagesArrived(asked.topic(), asked.queueId(), Long.MAX_VALUE);

@@ -309,8 +309,17 @@ class FailoverFeatureTest {
         assertEquals(List.of(new Pause("old", Kind.OLD_PRODUCER)), pauses());
     }
 
+    @Test
+    void aProducerThatSharesItsClientWithAWatchingConsumerDoesNotPause() {
+        var _ = produce(join(PUSH), "shared", V5_5_0, true);
+        assertEquals(List.of(), pauses());
+    }
+
     private FakeConnection produce(String group, int version, boolean oneway) {
-        FakeConnection from = new FakeConnection(50_100 + clients++);
+        return produce(new FakeConnection(50_100 + clients++), group, version, oneway);
+    }
+
+    private FakeConnection produce(FakeConnection from, String group, int version, boolean oneway) {
         HeartbeatBody body = new HeartbeatBody(from.id(), List.of(new ProducerData(group)), List.of(), 0, false);
         ring.handle(
                         request(RequestCode.HEART_BEAT, Language.JAVA, version, Map.of())

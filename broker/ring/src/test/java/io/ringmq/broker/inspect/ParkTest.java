@@ -91,6 +91,14 @@ class ParkTest {
         assertEquals(List.of("m3"), deadLetters("g"));
         assertEquals(4, test.ring.ring().view().pendingReset("g", "t", 0));
         assertFalse(wasTold(), "its waiting pull reveals the reset");
+
+        test.ring.timer.advance(2_000);
+        assertNull(
+                GroupExplainer.explain(test.rings, "g", false)
+                        .findings()
+                        .getFirst()
+                        .blocker(),
+                "the next message is not to blame");
     }
 
     @Test

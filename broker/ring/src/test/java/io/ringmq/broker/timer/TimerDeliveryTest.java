@@ -188,7 +188,10 @@ class TimerDeliveryTest {
         ring.stepDown();
         ring.timer.advance(3_600_000);
         assertEquals(0, delivered());
-        assertEquals(3, ring.timer.pending(), "a follower only records the last hour, and checks and frees its disk");
+        assertEquals(
+                4,
+                ring.timer.pending(),
+                "a follower only records the last hour, polls the leaders, and checks and frees its disk");
     }
 
     @Test
