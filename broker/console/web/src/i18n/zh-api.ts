@@ -96,9 +96,11 @@ export const zhExplanations: Record<string, string> = {
   "missing-topic-cure": "更正应用中的名称，或创建该主题。",
   "same-client-id": "位于 {address} 和 {otherAddress} 的两个消费者使用相同的客户端 ID {client}，因此读取相同的队列。",
   "same-client-id-cure": "为每个进程设置不同的实例名。",
-  "different-models": "{group} 的成员消费方式不一致：{client} 为广播消费，而 {otherClient} 为集群消费。有些消息被重复消费，有些只被一个成员消费。",
+  "different-models":
+    "{group} 的成员消费方式不一致：{client} 为广播消费，而 {otherClient} 为集群消费。有些消息被重复消费，有些只被一个成员消费。",
   "different-models-cure": "让所有成员使用相同的消息模型，或为每种模型使用单独的消费组。",
-  "pull-and-pop": "{group} 的成员消费 {topic} 的方式不一致：{client} 使用 pull，而 {otherClient} 使用 pop。消息会被重复消费。",
+  "pull-and-pop":
+    "{group} 的成员消费 {topic} 的方式不一致：{client} 使用 pull，而 {otherClient} 使用 pop。消息会被重复消费。",
   "pull-and-pop-cure": "先停止一种消费者再启动另一种，或为每种消费者使用单独的消费组。",
   "different-filters":
     "{group} 的成员对 {topic} 的订阅不一致：{client} 为“{filter}”，而 {otherClient} 为“{otherFilter}”。双方都会丢弃对方需要的消息。",
@@ -115,9 +117,11 @@ export const zhExplanations: Record<string, string> = {
   "listener-hangs": "{client} 的监听器已卡住：队列 {place} 的消息 {message} 已处理 {age}仍未完成。",
   "listener-hangs-cure": "为此调用栈中的调用设置超时，并重启该客户端。下面的命令可打印该消息。",
   "ordered-fails": "顺序队列 {place} 被消息 {message} 阻塞，{client} 处理它时反复失败。",
-  "ordered-fails-cure": "修正监听器，其日志中应有错误信息；pull 消费者按自己的上限重试，而不是消费组的上限。也可运行下面的命令，把该消息移入死信。",
+  "ordered-fails-cure":
+    "修正监听器，其日志中应有错误信息；pull 消费者按自己的上限重试，而不是消费组的上限。也可运行下面的命令，把该消息移入死信。",
   "ordered-blocked": "顺序队列 {place} 已被消息 {message} 阻塞 {age}。{client} 的监听器已卡住，或处理它时反复失败。",
-  "ordered-blocked-cure": "查看该客户端的日志；pull 消费者按自己的上限重试，而不是消费组的上限。下面的命令会把该消息移入死信；卡住的客户端还需要重启。",
+  "ordered-blocked-cure":
+    "查看该客户端的日志；pull 消费者按自己的上限重试，而不是消费组的上限。下面的命令会把该消息移入死信；卡住的客户端还需要重启。",
   "unfinished-message":
     "客户端 {client} 处理队列 {place} 的消息 {message} 已 {age}仍未完成。它已卡住，或者没有确认或提交。",
   "unfinished-message-cure": "获取该客户端的线程转储，并检查它是否确认了每条消息。下面的命令可打印该消息。",
@@ -257,12 +261,16 @@ export const zhExplanations: Record<string, string> = {
   "pause-no-watch-queues-cure": "开启监视队列。升级之后，还需要对复制环执行 finalize。",
   "pause-old-consumer": "{group} 的消费者使用的客户端版本较旧，故障切换后最多会停顿 30 秒。",
   "pause-old-consumer-cure": "使用 rocketmq-client 4.9.8、5.1，或 5.3 及更高版本。",
-  "pause-consumer": "{group} 的消费者在故障切换后最多会停顿 30 秒。只有使用默认设置的非顺序 Java Push 消费者才能跟随新的主节点。",
-  "pause-consumer-cure": "在 Java 客户端中调用 setPollNameServerInterval(1000)，或为复制环配置统一地址；统一地址在主节点冻结时也有效。",
+  "pause-consumer":
+    "{group} 的消费者在故障切换后最多会停顿 30 秒。只有使用默认设置的非顺序 Java Push 消费者才能跟随新的主节点。",
+  "pause-consumer-cure":
+    "在 Java 客户端中调用 setPollNameServerInterval(1000)，或为复制环配置统一地址；统一地址在主节点冻结时也有效。",
   "pause-old-producer": "生产者组 {group} 使用的客户端版本较旧，故障切换后发送最多会失败 30 秒。",
   "pause-old-producer-cure": "使用 rocketmq-client 4.9.8，或 5.1 及更高版本。",
-  "pause-producer": "生产者组 {group} 向顺序主题发送、使用单向发送或不是 Java 客户端，故障切换后发送最多可能失败 30 秒。",
-  "pause-producer-cure": "在 Java 客户端中调用 setPollNameServerInterval(1000)，或让生产者使用同一进程中某个 Push 消费者的 instanceName。否则请为复制环配置统一地址。",
+  "pause-producer":
+    "生产者组 {group} 向顺序主题发送、使用单向发送或不是 Java 客户端，故障切换后发送最多可能失败 30 秒。",
+  "pause-producer-cure":
+    "在 Java 客户端中调用 setPollNameServerInterval(1000)，或让生产者使用同一进程中某个 Push 消费者的 instanceName。否则请为复制环配置统一地址。",
   "open-to-others": "节点 {node} 未受保护：{detail}",
   "open-to-others-cure": "启用 TLS 和访问控制。",
   "zones-unknown": "复制环 {ring} 的节点未声明可用区，因此未检查其分布。",
