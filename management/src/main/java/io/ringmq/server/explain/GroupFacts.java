@@ -78,7 +78,7 @@ public record GroupFacts(
             long sinceMs,
             @Nullable Pull pull) {}
 
-    /** @param rival another connection that pulls the same queue by turns, or null */
+    /** The last pull of a queue. The rival is another connection that pulls the same queue by turns, or null. */
     public record Pull(
             String address, long lastMs, @Nullable String rival) {}
 
