@@ -89,6 +89,7 @@ class ClientMatrixIT {
     private static final Duration CHECKED_WITHIN = Duration.ofSeconds(100);
     private static final int WARM_UP_SENDS = 40;
     private static final String TOPIC = "matrix";
+    private static final String FEED = "matrix-feed-";
     private static final String TRANSACTIONS = "matrix-transactions";
     private static final String REQUESTS = "matrix-requests";
 
@@ -166,8 +167,13 @@ class ClientMatrixIT {
                         })) {
             LocalCluster cluster = harness.cluster();
             List.of(TOPIC, TRANSACTIONS, REQUESTS).forEach(topic -> cluster.createTopic(topic, QUEUES));
+            MatrixOffsets offsets = new MatrixOffsets(cluster);
             try {
                 startClients(harness, sample);
+                books.forEach((client, book) -> book.consumers()
+                        .keySet()
+                        .forEach(mode -> offsets.watch(client + "-consumer-" + mode, FEED + client)));
+                offsets.start();
                 FaultContext arena = new FaultContext(
                         cluster, namespaces, null, line -> System.out.println("matrix: " + line), () -> 0);
                 during(MatrixColumn.REST, harness, arena, oneAddress);
@@ -176,12 +182,14 @@ class ClientMatrixIT {
                         .filter(column -> column != MatrixColumn.REST && (network || !column.needsNetwork()))
                         .forEach(column -> during(column, harness, arena, oneAddress));
                 stopSending(cluster.await());
+                problems.addAll(offsets.end());
                 Map<String, Place> stored = read(harness);
                 new MatrixReport(books, states, stored)
                         .write(cluster.spec().dir().resolve("matrix.md"));
                 problems.addAll(new MatrixVerdict(books, states, stored).problems());
                 assertEquals(List.of(), problems, () -> String.join("\n", problems));
             } finally {
+                var _ = offsets.end();
                 programs.forEach(EventProcess::close);
             }
         }
@@ -234,7 +242,7 @@ class ClientMatrixIT {
         MatrixLog book = new MatrixLog();
         books.put(client.name, book);
         client.consumers().forEach(book::consumer);
-        String feed = "matrix-feed-" + client.name;
+        String feed = FEED + client.name;
         harness.cluster().createTopic(feed, FEED_QUEUES);
         letPop(harness.cluster(), feed, client.name + "-consumer-pop");
         List<String> arguments = new ArrayList<>(List.of("--topic", TOPIC, "--transactions", TRANSACTIONS));
