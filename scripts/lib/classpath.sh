@@ -2,6 +2,7 @@
 # Sourced by the launchers, from the root of the repository.
 
 . scripts/lib/toolchain.sh
+. scripts/lib/progress.sh
 
 readonly RINGMQ_PRODUCT_MODULES="namesrv broker tools/cli tools/backup"
 readonly RINGMQ_PACKAGING_MODULES="$RINGMQ_PRODUCT_MODULES packaging/training"
@@ -93,8 +94,8 @@ build() {
   remove_other_versions
   stamp_time=$(mktemp)
   echo "building; the first time this downloads libraries and takes a few minutes" >&2
-  if ! mvn -B -T 2 -Dstyle.color=never package "${3:--DskipTests}" -Dringmq.lint=false -pl "${1// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | print_progress; then
-    grep -m 20 '^\[ERROR\]' "$RINGMQ_BUILD_LOG" >&2
+  if ! mvn -B -T 2 -Dstyle.color=never package "${3:--DskipTests}" -Dringmq.lint=false -pl "${1// /,}" -am 2>&1 | tee "$RINGMQ_BUILD_LOG" | print_progress >&2; then
+    print_errors "$RINGMQ_BUILD_LOG" >&2
     echo "error: the build has failed; its output is in $PWD/$RINGMQ_BUILD_LOG" >&2
     return 1
   fi
@@ -102,23 +103,6 @@ build() {
   echo "starting a broker once, to record which classes it loads" >&2
   archive_classes
   mv "$stamp_time" "$2"
-}
-
-# Condenses Maven's output to one line per module and per batch of downloads.
-print_progress() {
-  local line downloads=0
-  while IFS= read -r line; do
-    case "$line" in
-      "[INFO] Building "*"["*/*"]")
-        line=${line#"[INFO] Building "}
-        echo "  ${line##*[} ${line%% [0-9]*}" | tr -d ']' >&2
-        ;;
-      *"Downloaded from "*)
-        downloads=$((downloads + 1))
-        [ $((downloads % 50)) -ne 0 ] || echo "    $downloads files downloaded" >&2
-        ;;
-    esac
-  done
 }
 
 # The garbage collector of the tools. The JVM does not start with two, so this turns off the one that the environment names for brokers.

@@ -54,7 +54,7 @@ build_all() {
   remove_other_versions
   touch "$PARTS_DIR/started"
   if ! maven pre-integration-test -DskipTests >"$PARTS_DIR/build.log" 2>&1; then
-    grep -m 20 '^\[ERROR\]' "$PARTS_DIR/build.log" >&2
+    print_errors "$PARTS_DIR/build.log" >&2
     echo "error: the build has failed; its output is in $PARTS_DIR/build.log" >&2
     exit 1
   fi
