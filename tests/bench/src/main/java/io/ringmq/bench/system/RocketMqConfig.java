@@ -56,7 +56,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
     /**
      * The configuration of a broker. Beyond what the mode needs it deviates from the defaults in the threads that take
      * sends (as in RocketMQ's own sample for DLedger), in how long a send may queue (so that load is seen as latency and
-     * not as refused sends), and in what a pull may ask for at most.
+     * not as refused sends), and in how much a pull may scan and return.
      */
     String broker(int node) {
         String properties = """
@@ -68,6 +68,7 @@ record RocketMqConfig(Path dir, int basePort, SystemKind replication, FlushMode 
                 waitTimeMillsInSendQueue=5000
                 maxTransferCountOnMessageInMemory=1024
                 maxTransferBytesOnMessageInMemory=4194304
+                maxFilterMessageSize=1310720
                 fileReservedTime=24
                 """.formatted(flush.name());
         return layout().brokerSettings(node) + properties + PATIENCE + (isDLedger() ? "" : controller());

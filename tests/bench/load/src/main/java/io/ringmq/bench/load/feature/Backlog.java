@@ -34,8 +34,12 @@ public record Backlog(String topic, long messages, int queues, int oneIn) {
     }
 
     static byte[] numbered(Bodies.Source bodies, long number) {
-        byte[] body = bodies.next(0);
-        ByteBuffer.wrap(body).putLong(number);
+        return number(bodies.next(0), number);
+    }
+
+    /** Writes a number to both ends of a body, and returns the body. */
+    static byte[] number(byte[] body, long number) {
+        ByteBuffer.wrap(body).putLong(0, number).putLong(body.length - Long.BYTES, number);
         return body;
     }
 

@@ -85,9 +85,10 @@ public final class FeatureLoad implements Workload {
     public WindowResult window(Marks marks) throws InterruptedException {
         Phases lengths = isBrief ? BRIEF : phases;
         isBrief = false;
-        return ClosedLoop.of(operations, lengths, parts.timeline())
-                .window(marks)
-                .withDetails(Map.of("acknowledged", writes.acknowledged()));
+        WindowResult result =
+                ClosedLoop.of(operations, lengths, parts.timeline()).window(marks);
+        writes.requireLastKey(parts.timeline());
+        return result.withDetails(Map.of("acknowledged", writes.acknowledged()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ringmq.bench.load.feature;
 import io.ringmq.bench.load.body.Bodies;
 import io.ringmq.bench.load.client.SendFailedException;
 import io.ringmq.bench.load.feature.FeatureClient.Retry;
+import io.ringmq.bench.load.measure.Timeline;
 import io.ringmq.bench.load.workload.Operation;
 import java.time.Clock;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The operations that store messages. Each method makes the operation of one thread, which counts its acknowledged messages. */
 final class Writes {
@@ -27,6 +29,7 @@ final class Writes {
     private static final long TIMED_WITHIN_MS = Duration.ofHours(1).toMillis();
     private static final int IN_FLIGHT = 256;
     private static final int KEYS = 3;
+    private static final Duration QUERY_INTERVAL = Duration.ofMillis(100);
     private static final List<String> PROPERTIES =
             IntStream.range(0, 10).mapToObj(i -> "property" + i).toList();
 
@@ -34,6 +37,7 @@ final class Writes {
     private final String topic;
     private final Bodies bodies;
     private final LongAdder acknowledged = new LongAdder();
+    private volatile @Nullable String lastKey;
 
     Writes(FeatureClient client, String topic, Bodies bodies) {
         this.client = client;
@@ -72,9 +76,33 @@ final class Writes {
         return sends(thread, message -> {
             Map<String, String> properties = HashMap.newHashMap(PROPERTIES.size());
             PROPERTIES.forEach(name -> properties.put(name, Integer.toHexString(random.nextInt())));
-            client.send(message.described(
-                    random.longs(KEYS).mapToObj(Long::toHexString).toList(), properties));
+            List<String> keys = random.longs(KEYS).mapToObj(Long::toHexString).toList();
+            Backlog.number(message.body(), thread);
+            client.send(message.described(keys, properties));
+            lastKey = keys.getLast();
         });
+    }
+
+    /** Requires that a query finds the key that was sent last, if the client has queries. An index may lag behind the sends. */
+    void requireLastKey(Timeline timeline) throws InterruptedException {
+        String key = lastKey;
+        long endNs = timeline.nowNs() + FeatureClient.TIMEOUT.toNanos();
+        while (key != null && isMissing(key)) {
+            Checks.require(timeline.nowNs() < endNs, () -> "no query finds the key " + key);
+            timeline.waitUntil(timeline.nowNs() + QUERY_INTERVAL.toNanos());
+        }
+    }
+
+    private boolean isMissing(String key) throws InterruptedException {
+        try {
+            return client.queryByKey(key).stream()
+                    .noneMatch(found -> found.keys().contains(key));
+        } catch (SendFailedException e) {
+            // The stock client reports an empty result as an error.
+            return true;
+        } catch (UnsupportedOperationException e) {
+            return false;
+        }
     }
 
     /** Sends to the topics whose names are this load's, a hyphen and a number from 0. */

@@ -92,8 +92,11 @@ final class FakeBroker implements FeatureClient, LoadClient, Timeline {
 
     @Override
     public List<Received> queryByKey(String key) {
-        return read(0, log.size(), "*").stream()
-                .filter(message -> message.keys().equals(key))
+        return log.stream()
+                .filter(message -> message.keys().contains(key))
+                .map(message -> Received.numberOf(ByteBuffer.wrap(message.body())))
+                .filter(number -> !loses.test(number))
+                .map(number -> new Received(number, key, number, number, 0))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import io.ringmq.bench.load.feature.FeatureClient.Selection;
 import io.ringmq.bench.load.measure.WindowResult;
 import io.ringmq.bench.load.workload.Operation;
 import io.ringmq.bench.load.workload.Workload;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,23 @@ class FeaturesTest {
         assertWrong("instead of", () -> reads.offsetByTime(0).run());
         broker.loses = _ -> true;
         assertWrong("[] for order-", () -> reads.queryByKey(0).run());
+    }
+
+    @Test
+    void aBodyMustBeWhole() {
+        ByteBuffer body = ByteBuffer.wrap(Backlog.number(new byte[100], 7));
+        assertEquals(7, Received.numberOf(body));
+        assertWrong("wrong end", () -> Received.numberOf(body.limit(99)));
+        assertWrong("wrong end", () -> Received.numberOf(body.limit(8)));
+    }
+
+    @Test
+    void aKeyThatWasSentMustBeFound() throws Exception {
+        Writes writes = new Writes(broker, "topic", parts.bodies());
+        assertEquals(1, run(writes.keysAndProperties(3), 1));
+        writes.requireLastKey(broker);
+        broker.loses = _ -> true;
+        assertWrong("no query finds", () -> writes.requireLastKey(broker));
     }
 
     @Test
