@@ -101,11 +101,16 @@ class WatchQueuesIT {
         void begin() {
             harness.cluster().createTopic(TOPIC, QUEUES);
             releases.forEach(this::join);
-            await().until("the retry topic", TIMEOUT, () -> harness.cluster().view().hasRoute(RETRY));
+            await().until(
+                            "the retry topic",
+                            TIMEOUT,
+                            () -> harness.cluster().view().hasRoute(RETRY));
             ledgers.forEach((topic, ledger) -> senders.add(releases.getFirst()
                     .start("StockStream", ledger, "--topic", topic, "--threads", "1", "--pause-ms", "200")));
-            await().until("a message of each topic", TIMEOUT, () -> ledgers.values().stream()
-                    .allMatch(ledger -> ledger.consumed() > 0));
+            await().until(
+                            "a message of each topic",
+                            TIMEOUT,
+                            () -> ledgers.values().stream().allMatch(ledger -> ledger.consumed() > 0));
         }
 
         private Await await() {
@@ -137,7 +142,8 @@ class WatchQueuesIT {
         void checkPauses(long fromMs, long toMs) {
             ledgers.forEach((topic, ledger) -> {
                 long pauseMs = ledger.longestQueueGap(fromMs, toMs).ms();
-                System.out.println("watch queues: the longest pause of a queue of " + topic + " was " + pauseMs + " ms");
+                System.out.println(
+                        "watch queues: the longest pause of a queue of " + topic + " was " + pauseMs + " ms");
                 assertTrue(pauseMs < MAX_PAUSE_MS, topic + ": " + pauseMs + " ms");
             });
         }
@@ -158,10 +164,12 @@ class WatchQueuesIT {
                             "topicRoute -t " + RETRY,
                             "topicStatus -t " + RETRY,
                             "topicList")
-                    .collect(Collectors.toMap(Function.identity(), command -> mqadmin(command.split(" ", -1))
-                            .lines()
-                            .map(line -> line.replaceAll("-?\\d+", "#").replaceAll("\\s+", " "))
-                            .collect(Collectors.toCollection(TreeSet::new))));
+                    .collect(Collectors.toMap(
+                            Function.identity(),
+                            command -> mqadmin(command.split(" ", -1))
+                                    .lines()
+                                    .map(line -> line.replaceAll("-?\\d+", "#").replaceAll("\\s+", " "))
+                                    .collect(Collectors.toCollection(TreeSet::new))));
         }
 
         private String mqadmin(String... arguments) {
@@ -172,15 +180,20 @@ class WatchQueuesIT {
 
         void finish() {
             senders.forEach(sender -> sender.end(TIMEOUT));
-            await().until("all messages", TIMEOUT, () -> ledgers.values().stream()
-                    .allMatch(ledger -> ledger.missing(Long.MAX_VALUE).isEmpty()));
+            await().until(
+                            "all messages",
+                            TIMEOUT,
+                            () -> ledgers.values().stream()
+                                    .allMatch(ledger ->
+                                            ledger.missing(Long.MAX_VALUE).isEmpty()));
         }
 
         /** Counts the clients' warnings by their first words, and by whether they name a watch queue. */
         Map<String, Long> warnings() {
             return logged().filter(line -> line.matches("\\S+ \\S+ (WARN|ERROR) .*"))
-                    .map(line -> line.replaceAll("^\\S+ \\S+ \\S+ \\S+ - |\\d+", "").replaceAll("(?<=^.{30}).*", "")
-                            + (line.matches(".*(~watch|watch queue).*") ? " (watch queue)" : ""))
+                    .map(line ->
+                            line.replaceAll("^\\S+ \\S+ \\S+ \\S+ - |\\d+", "").replaceAll("(?<=^.{30}).*", "")
+                                    + (line.matches(".*(~watch|watch queue).*") ? " (watch queue)" : ""))
                     .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
         }
 
