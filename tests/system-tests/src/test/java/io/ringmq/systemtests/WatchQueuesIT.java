@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.ledger.Ledger;
 import io.ringmq.cluster.process.Await;
 import io.ringmq.cluster.process.Event;
@@ -92,10 +93,14 @@ class WatchQueuesIT {
         private final Random random = new Random(1);
 
         Side(boolean watchQueues) {
-            harness = ClusterHarness.start(
-                    "queues-" + watchQueues,
-                    spec -> ClusterHarness.calm(spec).withBrokerKey("watchQueues", Boolean.toString(watchQueues)));
+            harness = ClusterHarness.start("queues-" + watchQueues, ClusterHarness::calm);
             releases = List.of(harness.stock(StockVersion.V5_5_0), harness.stock(StockVersion.V4_9_8));
+            if (!watchQueues) {
+                LocalCluster cluster = harness.cluster();
+                String leader = cluster.spec().clientAddress(cluster.awaitLeader(0), 0);
+                assertTrue(mqadmin("updateBrokerConfig", "-b", leader, "-k", "watchQueues", "-v", "false")
+                        .contains("success"));
+            }
         }
 
         void begin() {
@@ -191,9 +196,8 @@ class WatchQueuesIT {
         /** Counts the clients' warnings by their first words, and by whether they name a watch queue. */
         Map<String, Long> warnings() {
             return logged().filter(line -> line.matches("\\S+ \\S+ (WARN|ERROR) .*"))
-                    .map(line ->
-                            line.replaceAll("^\\S+ \\S+ \\S+ \\S+ - |\\d+", "").replaceAll("(?<=^.{30}).*", "")
-                                    + (line.matches(".*(~watch|watch queue).*") ? " (watch queue)" : ""))
+                    .map(line -> line.replaceAll("^.*? - |\\d+", "").replaceAll("(?<=^.{30}).*", "")
+                            + (line.matches(".*(~watch|watch queue).*") ? " (watch queue)" : ""))
                     .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
         }
 
