@@ -32,8 +32,8 @@ class PositionRuleTest {
             }
         }
 
-        List<String> table = Files.readAllLines(Path.of("../../docs/concepts/positions.md")).stream()
-                .dropWhile(line -> !line.equals("## The rule"))
+        List<String> table = Files.readAllLines(Path.of("../../docs/adr/0041-a-history-has-an-identity.md")).stream()
+                .dropWhile(line -> !line.equals("### The rule"))
                 .filter(line -> line.startsWith("| "))
                 .skip(1)
                 .toList();
