@@ -18,10 +18,11 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,24 @@ class MemoryPlanTest {
     private static final long MIB = 1 << 20;
     private static final long GIB = 1 << 30;
     private static final MemoryPlan SMALLEST = plan(256 * MIB, 1, true, true);
+
+    /** The shares that refuse no request of a client when they are full. */
+    private static final EnumSet<Share> INTERNAL_SHARES = EnumSet.of(
+            Share.STATISTICS,
+            Share.DELAYED_RETRIES,
+            Share.KEY_CACHE,
+            Share.CHANGE_CACHE,
+            Share.DEPARTED_MEMBERS,
+            Share.ONEWAY_ENDS,
+            Share.FORWARDED_CHECKS,
+            Share.ARCHIVE,
+            Share.ACTIVITY,
+            Share.HISTORY,
+            Share.GRPC_ROUTES,
+            Share.BACKUP_CLIENT,
+            Share.BACKUP_BUFFERS,
+            Share.NAMESERVER_REQUESTS,
+            Share.UNFLUSHED_STATE);
 
     private static MemoryPlan plan(long heapBytes, int rings, boolean grpc, boolean nameserver) {
         return new MemoryPlan(heapBytes, rings, grpc, nameserver, false, Optional.empty(), Optional.empty());
@@ -183,24 +202,30 @@ class MemoryPlanTest {
 
     @Test
     void theManualListsEveryShare() throws IOException {
-        String page = table("share of the heap, divided among the rings", Scope.RING)
-                + table("share of the heap", Scope.NODE, Scope.GRPC, Scope.EMBEDDED_NAMESERVER)
-                + "In this example the shares add up to " + mib(SMALLEST.plannedHeapBytes()) + " MiB.\n\n"
-                + table("heap of a node with a backup, in addition", Scope.BACKUP)
-                + table("share of the direct memory", Scope.DIRECT)
-                + table("outside the JVM, for each ring, as a share of the heap", Scope.NATIVE)
-                + table("share of a separate nameserver's heap", Scope.SEPARATE_NAMESERVER);
-
-        GeneratedSection.check("docs/reference/limits.md", "memory", page);
+        GeneratedSection.check("docs/reference/limits.md", "memory", tables(EnumSet.complementOf(INTERNAL_SHARES)));
+        GeneratedSection.check(
+                "docs/development/internal-limits.md",
+                "memory",
+                tables(INTERNAL_SHARES) + "In this example the shares of both pages add up to "
+                        + mib(SMALLEST.plannedHeapBytes()) + " MiB of heap.");
     }
 
-    private static String table(String heading, Scope... scopes) {
-        return Arrays.stream(Share.values())
+    private static String tables(Set<Share> shares) {
+        return table(shares, "share of the heap, divided among the rings", Scope.RING)
+                + table(shares, "share of the heap", Scope.NODE, Scope.GRPC, Scope.EMBEDDED_NAMESERVER)
+                + table(shares, "heap of a node with a backup, in addition", Scope.BACKUP)
+                + table(shares, "share of the direct memory", Scope.DIRECT)
+                + table(shares, "outside the JVM, for each ring, as a share of the heap", Scope.NATIVE)
+                + table(shares, "share of a separate nameserver's heap", Scope.SEPARATE_NAMESERVER);
+    }
+
+    private static String table(Set<Share> shares, String heading, Scope... scopes) {
+        String rows = shares.stream()
                 .filter(share -> List.of(scopes).contains(share.scope()))
                 .map(share -> "| " + share.label() + " | " + size(share) + " | " + mib(exampleBytes(share)) + " | "
                         + whenFull(share) + " |\n")
-                .collect(Collectors.joining(
-                        "", "| use | " + heading + " | MiB | when full |\n|---|---|---|---|\n", "\n"));
+                .collect(Collectors.joining());
+        return rows.isEmpty() ? "" : "| use | " + heading + " | MiB | when full |\n|---|---|---|---|\n" + rows + "\n";
     }
 
     private static long exampleBytes(Share share) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Apache's gRPC clients, with their default settings, keep {@linkplain GrpcLoad sending and consuming} while one fault after the other
- * happens to three nodes. Prints the pauses that docs/reference/compatibility.md has.
+ * happens to three nodes. Prints the pauses that docs/results/clients.md has.
  */
 @Isolated
 class GrpcFaultsIT {

@@ -1,6 +1,6 @@
 package io.ringmq.chaos.greedy;
 
-/** The limits from which requests are built. {@code GeneratorTest} finds each in docs/reference/limits.md. */
+/** The limits from which requests are built. {@code GeneratorTest} finds each in docs/reference/limits.md or docs/development/internal-limits.md. */
 enum Limit {
     BODY_BYTES(4 << 20, "body, or all bodies of a batch"),
     BATCH_MESSAGES(10_000, "messages in a batch"),

@@ -91,10 +91,11 @@ class GeneratorTest {
         figure = value % (128 << 10) == 0 && value < 1 << 20 ? (value >> 10) + " KiB" : figure;
         Pattern row = Pattern.compile(
                 "^\\|[^|]*" + Pattern.quote(limit.subject()) + "[^|]*\\|[^|]*(?<![\\d,])" + figure + "(?!,?\\d)");
+        String pages = Files.readString(Path.of("../../docs/reference/limits.md"))
+                + Files.readString(Path.of("../../docs/development/internal-limits.md"));
         assertTrue(
-                Files.readAllLines(Path.of("../..", "docs", "reference", "limits.md")).stream()
-                        .anyMatch(row.asPredicate()),
-                "no row of docs/reference/limits.md gives " + figure + " for '" + limit.subject() + "'");
+                pages.lines().anyMatch(row.asPredicate()),
+                "no row of the pages of limits gives " + figure + " for '" + limit.subject() + "'");
     }
 
     @Test
