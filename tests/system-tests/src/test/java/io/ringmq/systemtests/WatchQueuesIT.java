@@ -48,7 +48,11 @@ class WatchQueuesIT {
     /** A queue that lost its reader would wait for the next periodic rebalance, after 20 s. */
     private static final long MAX_PAUSE_MS = 10_000;
 
-    /** A race at a shutdown can cause a warning once or twice in either cluster. */
+    /** A consumer that shuts down warns about each pull that it has scheduled or sent, and so about those of watch queues. */
+    private static final List<String> AT_SHUTDOWN =
+            List.of("No matched consumer", "PullMessageServiceScheduled", "execute callback in executor");
+
+    /** A race in a client can cause a warning once or twice in either cluster. */
     private static final int RARE_WARNINGS = 2;
 
     @Test
@@ -74,11 +78,10 @@ class WatchQueuesIT {
 
     private static void checkWarnings(Map<String, Long> usual, Map<String, Long> warnings) {
         System.out.println("watch queues: warnings without them " + usual + ", and with them " + warnings);
-        // A consumer that shuts down warns about each queue whose pull it has scheduled.
         assertEquals(
                 List.of(),
                 warnings.keySet().stream()
-                        .filter(kind -> !kind.contains("No matched consumer") && !usual.containsKey(kind))
+                        .filter(kind -> AT_SHUTDOWN.stream().noneMatch(kind::startsWith) && !usual.containsKey(kind))
                         .filter(kind -> warnings.get(kind) > RARE_WARNINGS || kind.contains("watch"))
                         .toList());
     }
