@@ -114,7 +114,7 @@ export const zhSettings: Record<string, string> = {
   backupWindowHours: "复制环最多可以恢复到多久以前。更早的恢复点会从备份中删除。",
   backupIntervalMs: "两个恢复点之间的毫秒数。每个恢复点每个复制环需要向存储发出一次请求。",
   backupWhenDiskFull:
-    "尚未备份或归档的日志写满磁盘时如何处理。refuse：保留日志并拒绝消息。gap：超过 diskSpaceCleanForciblyRatio 后删除日志，该时段将无法恢复或读取。",
+    "尚未备份或归档的日志写满磁盘时如何处理。refuse：保留日志并拒绝消息。gap：超过 diskSpaceCleanForciblyRatio 后删除日志（仍被需要的消息除外），备份和归档将缺少该时段。",
   archiveUrl: "保留时间较长的主题的归档位置，所有节点必须一致。none 表示归档到 backupUrl。",
   electionTimeoutMs:
     "从节点与主节点失去联系多久后发起选举。端口已关闭的主节点会被立即替换。未设置此项时，超时会升至节点近期最长停顿的两倍。一旦设置（即使是 500），除非同时设置 maxElectionTimeoutMs，否则保持固定。",

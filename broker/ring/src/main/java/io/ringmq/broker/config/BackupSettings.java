@@ -47,7 +47,7 @@ public record BackupSettings(
             "refuse",
             "refuse or gap",
             "What happens when the disk fills with log that is not yet in the backup or the archive. refuse keeps it and rejects messages."
-                    + " gap deletes it above diskSpaceCleanForciblyRatio, and that period cannot be restored or read.",
+                    + " gap deletes it above diskSpaceCleanForciblyRatio, except for needed messages, and the backup and the archive lack that period.",
             BackupSettings::parsePolicy);
     private static final SettingKey<Optional<StoreUrl>> ARCHIVE_URL = SettingKey.plain(
             "archiveUrl",
