@@ -10,7 +10,6 @@ import io.ringmq.broker.runtime.Feature;
 import io.ringmq.broker.runtime.FeatureHandlers;
 import io.ringmq.broker.runtime.RingRuntime;
 import io.ringmq.broker.service.RingServices;
-import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.broker.state.TopicQueue;
@@ -41,7 +40,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -66,7 +64,6 @@ public final class OffsetFeature implements Feature {
      * @param subscriptions the subscriptions of connected consumers
      * @param requestedStart returns the start of a group's connected push consumers, or null
      * @param arrivals wakes waiting pulls and pops, so that they see a reset
-     * @param skipped is told when a reset moves a single queue forward
      */
     public OffsetFeature(
             RingServices ring,
@@ -76,7 +73,6 @@ public final class OffsetFeature implements Feature {
             Function<String, @Nullable ConsumeFromWhere> requestedStart,
             OffsetCommits commits,
             OffsetResetHandler.Arrivals arrivals,
-            Consumer<OffsetCommit> skipped,
             Supplier<MessageCounts> counts) {
         Proposals proposals = ring.proposals();
         view = ring.view();
@@ -92,8 +88,7 @@ public final class OffsetFeature implements Feature {
                 OffsetWire.afterCommits(commits, runtime.workers(), Cost.BOUNDED, ColdReadException.repeating(handler));
         OffsetResetBatcher batcher =
                 new OffsetResetBatcher(proposals, topics.creations().catalogBudgets(), arrivals, runtime.workers());
-        resetHandler =
-                new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts, skipped);
+        resetHandler = new OffsetResetHandler(ring.identity().ringName(), view, topics, responses, batcher, counts);
         copyHandler = new OffsetCopyHandler(proposals, view, topics, batcher, subscriptions, counts);
         query = new OffsetQuery(proposals, ring.view(), commits, requestedStart, runtime);
     }

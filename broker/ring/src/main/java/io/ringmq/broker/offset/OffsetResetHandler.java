@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,7 +41,6 @@ public final class OffsetResetHandler {
     private final LargeResponses responses;
     private final OffsetResetBatcher offsets;
     private final Supplier<MessageCounts> counts;
-    private final Consumer<OffsetCommit> skipped;
 
     /** Wakes the pulls and pops of a queue as if messages had arrived up to an offset. */
     @FunctionalInterface
@@ -64,9 +62,7 @@ public final class OffsetResetHandler {
             TopicResolver topics,
             LargeResponses responses,
             OffsetResetBatcher offsets,
-            Supplier<MessageCounts> counts,
-            Consumer<OffsetCommit> skipped) {
-        this.skipped = skipped;
+            Supplier<MessageCounts> counts) {
         this.ringName = ringName;
         this.view = view;
         this.topics = topics;
@@ -101,16 +97,12 @@ public final class OffsetResetHandler {
         } else {
             resets.removeIf(reset -> isPastPoppedMessages(header, reset.queueId()));
         }
-        boolean skips = namesOffset(header)
-                && resets.getFirst().offset()
-                        > view.lag(header.consumerGroup(), topic.name(), header.queueId())
-                                .next();
-        offsets.reset(call, fences, resets, call.responding(response -> response), () -> {
-            if (skips) {
-                skipped.accept(resets.getFirst());
-            }
-            return request.reply(ResponseCode.SUCCESS, null).withBody(body);
-        });
+        offsets.reset(
+                call,
+                fences,
+                resets,
+                call.responding(response -> response),
+                () -> request.reply(ResponseCode.SUCCESS, null).withBody(body));
     }
 
     /**

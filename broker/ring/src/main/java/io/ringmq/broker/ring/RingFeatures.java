@@ -74,6 +74,7 @@ import io.ringmq.broker.send.DeduplicationLimits;
 import io.ringmq.broker.send.ParkFeature;
 import io.ringmq.broker.send.SendFeature;
 import io.ringmq.broker.service.RingServices;
+import io.ringmq.broker.state.ResetListener;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.table.StepOperation;
 import io.ringmq.broker.table.StepResultFactory;
@@ -435,16 +436,29 @@ final class RingFeatures {
                 membership.consumers()::requestedStart,
                 commits,
                 arrivals,
-                notices::skipped,
                 this::counts));
         all.add(new LockFeature(group, proposals, parts.locks(), commits, forwarder, runtime));
         all.add(new GroupFeature(
                 ring, membership, commits, filters, forwarder.isBehindOneAddress() ? otherReplicas() : null));
-        if (forwarder.isBehindOneAddress() || settings.zones().areConfigured()) {
-            // Pulls wait on followers, too.
-            view.onReset(reset -> pulls.messagesArrived(reset.topic(), reset.queueId(), Long.MAX_VALUE));
-        }
+        view.onReset(resetListener(pulls, notices));
         all.add(new BrokerFeature(group, traffic, pulls::waiting, parts.timers()::pending, runtime));
+    }
+
+    private ResetListener resetListener(PullFeature pulls, SkipNoticeWire notices) {
+        boolean oneAddress = forwarder.isBehindOneAddress();
+        boolean followersHoldPulls = oneAddress || settings.zones().areConfigured();
+        return (reset, skips) -> {
+            if (group.isLeader()) {
+                traffic.consumers().reset(reset.group(), reset.topic(), reset.queueId());
+            }
+            // Without one address, a consumer is connected to every replica, and must be told only once.
+            if (skips && (oneAddress || group.isLeader())) {
+                notices.skipped(reset);
+            }
+            if (followersHoldPulls) {
+                pulls.messagesArrived(reset.topic(), reset.queueId(), Long.MAX_VALUE);
+            }
+        };
     }
 
     private void addTools(RingRegistration routes, Verification verification, @Nullable AdminAccess admin) {

@@ -122,6 +122,11 @@ public final class ParkFeature implements Feature {
                 : ofLiteTopic(asked, message);
         if (head.offset != asked.offset()) {
             requireParked(asked, message, head.offset);
+            OffsetCommit reset = head.reset;
+            // A failover may have cost the consumer its notice.
+            if (reset != null && view.pendingReset(reset.group(), reset.topic(), reset.queueId()) == reset.offset()) {
+                notices.skipped(reset);
+            }
             responder.reply(RecordJson.reply(request, new Parking.Result(id, true, 0)));
             return;
         }
@@ -129,10 +134,7 @@ public final class ParkFeature implements Feature {
             if (results.getLast() instanceof ApplyResult.Skipped) {
                 throw refusal("the group has just moved; ask 'ringmq group explain' whether it is still blocked");
             }
-            // The next message has not had its turn yet, so no verdict may blame it.
-            ring.traffic().consumers().advanced(asked.consumerGroup(), asked.topic(), asked.queueId());
             if (head.reset != null) {
-                notices.skipped(head.reset);
                 arrivals.messagesArrived(asked.topic(), asked.queueId(), Long.MAX_VALUE);
             }
             return RecordJson.reply(request, new Parking.Result(id, false, Math.max(0, head.inFlight - 1)));

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +38,7 @@ final class CommittedOffsets implements OffsetView {
             byGroup.forEach((name, group) -> group.byTopic.forEach((topic, offsets) -> index.add(topic, name))));
     private final AtomicLong bytes = new AtomicLong();
 
-    private volatile Consumer<OffsetCommit> resets = reset -> {};
+    private volatile ResetListener resets = (reset, skips) -> {};
 
     private final CatalogState catalog;
     private final IdleGroups idle;
@@ -125,16 +124,23 @@ final class CommittedOffsets implements OffsetView {
         return reset == NONE || reset == commit.offset();
     }
 
-    /** Sets the offset at which the group's consumers must continue, regardless of their current position. */
-    void reset(StateBatch batch, OffsetCommit commit) {
+    /**
+     * Sets the offset at which the group's consumers must continue, regardless of their current position.
+     *
+     * @param isAlone whether the record resets no other queue of the topic
+     */
+    void reset(StateBatch batch, OffsetCommit commit, boolean isAlone) {
+        // A condition in the same entry may have moved the offset already.
+        boolean skips = isAlone
+                && commit.offset() >= Math.max(1, committedOffset(commit.group(), commit.topic(), commit.queueId()));
         put(batch, commit, true, epochs.next(batch));
         // A group of lite topics may be further than its offset.
         rewinds.accept(batch, commit.topic());
         idle.active(batch, commit.group());
-        resets.accept(commit);
+        resets.reset(commit, skips);
     }
 
-    void onReset(Consumer<OffsetCommit> listener) {
+    void onReset(ResetListener listener) {
         resets = listener;
     }
 

@@ -107,11 +107,15 @@ final class CoreRecordApplier implements StatePart {
             if (shared.hasQueue(reset.topic(), reset.queueId())) {
                 boolean notifyAsReset = !OldRule.RESETS_ARE_COMMITS.holdsAt(shared.featureLevel());
                 features.forEach(feature -> feature.offsetCommitted(batch, reset, notifyAsReset));
-                offsets.reset(batch, reset);
+                offsets.reset(batch, reset, stored == 0 && isAlone(reset, resets));
                 stored++;
             }
         }
         return new OffsetsCommitted(stored, resets.size() - stored);
+    }
+
+    private static boolean isAlone(OffsetCommit reset, List<OffsetCommit> all) {
+        return all.stream().filter(each -> each.topic().equals(reset.topic())).count() == 1;
     }
 
     private ApplyResult checkCondition(StateBatch batch, AppliedRecord record, OffsetCondition condition) {

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -208,7 +207,7 @@ public final class SharedState implements RingView {
     }
 
     /** Sets the listener that the apply thread calls for each offset reset. */
-    public void onReset(Consumer<OffsetCommit> listener) {
+    public void onReset(ResetListener listener) {
         offsets.onReset(listener);
     }
 

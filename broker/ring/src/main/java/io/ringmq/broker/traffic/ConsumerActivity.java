@@ -76,6 +76,7 @@ public final class ConsumerActivity {
         volatile long readMs;
         volatile long offset;
         volatile long progressMs = Long.MIN_VALUE;
+        volatile boolean wasReset;
         volatile @Nullable String puller;
         volatile @Nullable String formerPuller;
         volatile long pulledMs;
@@ -289,8 +290,25 @@ public final class ConsumerActivity {
 
     /** Records that a commit has advanced a queue's offset. */
     public void advanced(String group, String topic, int queueId) {
+        moved(new Key(group, topic, queueId), false);
+    }
+
+    /** Records a reset, after which the next message has not had its turn yet. */
+    public void reset(String group, String topic, int queueId) {
+        moved(new Key(group, topic, queueId), true);
+    }
+
+    private void moved(Key key, boolean byReset) {
         long nowMs = clock.millis();
-        reads(new Key(group, topic, queueId), nowMs).progressMs = nowMs;
+        Reads reads = reads(key, nowMs);
+        reads.wasReset = byReset;
+        reads.progressMs = nowMs;
+    }
+
+    /** Returns whether a group has finished nothing in a queue since it was reset there. */
+    public boolean wasReset(String group, String topic, int queueId) {
+        Reads reads = queues.get(new Key(group, topic, queueId));
+        return reads != null && reads.wasReset;
     }
 
     /** Records that popped messages of a queue were acknowledged. */

@@ -9,8 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ringmq.broker.lite.LiteRing;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
+import io.ringmq.broker.twin.ManualTimer;
+import io.ringmq.raft.RaftPeer;
+import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.cluster.ClusterException;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
@@ -24,6 +29,7 @@ import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.Finding;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.Parking;
+import io.ringmq.store.record.ProposedRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -33,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ParkTest {
-    private final ExplainedRing test = new ExplainedRing(1);
+    private ExplainedRing test = new ExplainedRing(1);
     private final FakeConnection consumer = new FakeConnection(50_002);
 
     @BeforeEach
@@ -73,6 +79,7 @@ class ParkTest {
     }
 
     private boolean wasTold() {
+        test.ring.timer.advance(1);
         return consumer.sent.stream().anyMatch(request -> request.code() == RequestCode.RESET_CONSUMER_CLIENT_OFFSET);
     }
 
@@ -173,5 +180,61 @@ class ParkTest {
 
         assertEquals("a3", LiteRing.bodies(lite.receive("one")));
         assertEquals(2, deadLetters(LiteRing.GROUP).size());
+    }
+
+    @Test
+    void aRepeatedRequestTellsAConsumerThatHasMissedTheNotice() {
+        blockAfterFirst(1, "paid", "paid", "paid");
+        var _ = park("g", "t", 1);
+        consumer.sent.clear();
+        assertTrue(park("g", "t", 1).repeated());
+        assertTrue(wasTold());
+    }
+
+    private static List<ProposedRecord> resetTo(long offset) {
+        return List.of(Records.resetOffsets(List.of(new OffsetCommit("g", "t", 0, offset))));
+    }
+
+    private SoloRaftGroup blockAtAFollowerBehindOneAddress() {
+        test.close();
+        test = new ExplainedRing(TestRing.behindOneAddress(10_911, new ManualTimer(1_700_000_000_000L)), 1);
+        blockAfterFirst(1, "paid", "paid", "paid");
+        SoloRaftGroup follower = (SoloRaftGroup) test.ring.group();
+        follower.follow(new RaftPeer("leader", 1));
+        return follower;
+    }
+
+    @Test
+    void behindOneAddressAFollowerTellsItsOwnConsumer() {
+        blockAtAFollowerBehindOneAddress().replicate(resetTo(2));
+        assertTrue(wasTold());
+    }
+
+    @Test
+    void aFollowerThatLagsDoesNotPassOnASkipThatWasUndone() {
+        SoloRaftGroup follower = blockAtAFollowerBehindOneAddress();
+        follower.lagBehind(resetTo(0));
+        follower.replicate(resetTo(2));
+        test.ring.timer.advance(1);
+        assertEquals(0, test.ring.view().committedOffset("g", "t", 0));
+        assertFalse(wasTold());
+    }
+
+    @Test
+    void nothingMovesOnAFullDisk() {
+        blockAfterFirst(2, "paid", "paid");
+        test.ring.closedBecause = "the disk is full";
+        test.ring.hasReserve = false;
+        assertRefused("disk is full", "g", "t", 1);
+        assertEquals(1, test.ring.view().committedOffset("g", "t", 0));
+    }
+
+    @Test
+    void aGroupThatMovesMeanwhileKeepsItsOffsetAndGetsNoDeadLetter() {
+        blockAfterFirst(3, "paid", "paid", "paid");
+        test.ring.beforeNextProposal(() -> test.commit("g", "t", 0, 3));
+        assertRefused("has just moved", "g", "t", 1);
+        assertEquals(3, test.ring.view().committedOffset("g", "t", 0));
+        assertEquals(0, test.ring.view().maxOffset(TopicNames.deadLetter("g"), 0));
     }
 }
