@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The result of a check of a cluster.
  *
- * @param healthy whether no finding needs attention
+ * @param healthy false if a finding needs attention, and while it is too early to tell for a group that is behind
  * @param rings the rings that were asked
  * @param findings the most severe first
  */
@@ -18,7 +18,11 @@ public record Checkup(boolean healthy, List<String> rings, List<Finding> finding
         List<Finding> sorted = findings.distinct()
                 .sorted(Comparator.comparing(Finding::severity))
                 .toList();
-        return new Checkup(sorted.stream().noneMatch(Finding::needsAttention), rings, sorted);
+        return new Checkup(Finding.showHealth(sorted), rings, sorted);
+    }
+
+    public boolean needsAttention() {
+        return findings.stream().anyMatch(Finding::needsAttention);
     }
 
     /** Returns the result without the findings that have one of these codes. */

@@ -218,8 +218,7 @@ public final class Doctor {
         boolean isBehind =
                 outlooks.stream().anyMatch(timed -> timed.outlook.behind().contains(explanation.group()));
         return explanation.findings().stream()
-                .filter(finding -> finding.needsAttention()
-                        || (isBehind && finding.text().code().equals(Cause.SETTLING.code())))
+                .filter(finding -> finding.needsAttention() || (isBehind && finding.undecided()))
                 .filter(finding -> reported.add(finding.text().code()));
     }
 

@@ -258,6 +258,16 @@ public enum Cause {
     BROADCASTS(
             INFO, "Group {group} broadcasts to {members} consumers, which keep their progress to themselves.", "", ""),
     HEALTHY(INFO, "Group {group} is healthy. Consumers: {members}. Lag: {messages}.", "", ""),
+    QUEUE_WAITS(
+            INFO,
+            "Queue {place} has stood still for {age}, while {client} works on others. It is too early to tell whether it waits for its turn or is blocked.",
+            "Ask again in a few minutes.",
+            ""),
+    FORMER_OFFSETS(
+            INFO,
+            "Group {group} has offsets from before it broadcast, for which the ring keeps {messages} messages of {topic}, and all later ones.",
+            "If it goes on broadcasting, delete the group, with its settings and dead letters. Create it again unless its consumers may do that.",
+            "ringmq group delete {group}"),
     FORMER_TOPIC(
             INFO,
             "No member subscribes to {topic} any more, where the group has a lag of {messages}.",
@@ -507,7 +517,8 @@ public enum Cause {
     private @Nullable String commandLine(String template, Map<String, String> arguments) {
         Map<String, String> words = new HashMap<>();
         arguments.forEach((name, value) -> words.put(name, shellWord(value)));
-        return template.isEmpty() || !arguments.keySet().containsAll(Text.argumentNames(template))
+        words.keySet().removeIf(name -> GroupFacts.UNKNOWN.equals(arguments.get(name)));
+        return template.isEmpty() || !words.keySet().containsAll(Text.argumentNames(template))
                 ? null
                 : Text.of(code(), template, words).text();
     }

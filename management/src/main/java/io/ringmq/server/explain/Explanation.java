@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why a group is stuck, or that it is not.
  *
+ * @param healthy false if a finding needs attention, and while it is too early to tell
  * @param findings at least one; the first is the verdict
  * @param lag null if a ring has not reported its part
  * @param queues the queues with the oldest backlog first; a very wide group has more than these
@@ -21,6 +22,10 @@ public record Explanation(
         List<QueueRow> queues,
         int totalQueues,
         List<String> unreachable) {
+
+    public boolean needsAttention() {
+        return findings.stream().anyMatch(Finding::needsAttention);
+    }
 
     /** A member of the group, with the number of queues that it reads. */
     public record Consumer(

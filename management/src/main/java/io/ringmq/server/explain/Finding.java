@@ -1,6 +1,7 @@
 package io.ringmq.server.explain;
 
 import io.ringmq.server.text.Text;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,5 +35,15 @@ public record Finding(
 
     public boolean needsAttention() {
         return severity != Severity.INFO;
+    }
+
+    /** Returns whether this says that it is too early to tell. */
+    public boolean undecided() {
+        return List.of(Cause.SETTLING.code(), Cause.QUEUE_WAITS.code()).contains(text.code());
+    }
+
+    /** Returns whether nothing needs attention, and nothing is undecided. */
+    public static boolean showHealth(List<Finding> findings) {
+        return findings.stream().noneMatch(finding -> finding.needsAttention() || finding.undecided());
     }
 }

@@ -47,7 +47,7 @@ final class GroupChecks {
         if (!evidence.hasConsumers()) {
             checks.absence();
         } else if (evidence.broadcasts()) {
-            checks.found.add(Cause.BROADCASTS.with());
+            checks.broadcasting();
         } else {
             checks.filters();
             checks.idleMembers();
@@ -136,6 +136,17 @@ final class GroupChecks {
         } else {
             found.add((isUnheard && evidence.hasNewLeader() ? Cause.SETTLING : Cause.NO_CONSUMER).with());
         }
+    }
+
+    /** The ring keeps messages for old offsets, because the consumers that share them may only be stopped. */
+    private void broadcasting() {
+        found.add(Cause.BROADCASTS.with());
+        byTopic().forEach((name, rings) -> {
+            long kept = rings.stream().mapToLong(TopicFacts::kept).sum();
+            if (kept > 0 && !TopicNames.isRetry(name)) {
+                found.add(Cause.FORMER_OFFSETS.with("topic", name, "messages", kept));
+            }
+        });
     }
 
     private void filters() {

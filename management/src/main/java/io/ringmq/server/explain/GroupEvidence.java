@@ -240,7 +240,9 @@ final class GroupEvidence {
     /** Returns whether a leader has lately seen the group finish a message. */
     boolean finishesMessages() {
         return queues.stream()
-                .anyMatch(queue -> Math.min(queue.facts.stillMs(), queue.progress.acknowledgedMs())
+                .anyMatch(queue -> Math.min(
+                                queue.facts.wasReset() ? Long.MAX_VALUE : queue.facts.stillMs(),
+                                queue.progress.acknowledgedMs())
                         < Math.min(PROOF_MS, queue.progress.leaderMs()));
     }
 

@@ -161,7 +161,8 @@ public final class GroupExplainer {
         return drafts.stream()
                 .distinct()
                 .filter(draft -> draft.cause() == Cause.MESSAGES_LOST
-                        || counts.merge(draft.cause(), 1, Integer::sum) <= MAX_FINDINGS_PER_CAUSE)
+                        || counts.merge(draft.cause(), 1, Integer::sum)
+                                <= (draft.cause() == Cause.QUEUE_WAITS ? 1 : MAX_FINDINGS_PER_CAUSE))
                 .map(this::withDefaults)
                 .toList();
     }
@@ -312,7 +313,7 @@ public final class GroupExplainer {
                 .collect(Collectors.groupingBy(client -> client, Collectors.counting()));
         return new Explanation(
                 group,
-                findings.stream().noneMatch(Finding::needsAttention),
+                Finding.showHealth(findings),
                 findings,
                 evidence.progress().size() == all.size() ? evidence.lag() : null,
                 evidence.members().stream()

@@ -31,6 +31,9 @@ public record GroupFacts(
     /** The age from which a backlog is worth explaining. Stock consumers commit within 10 s. */
     public static final long BEHIND_MS = 20_000;
 
+    /** Stands for a name that is unknown, or that the user may not see. */
+    public static final String UNKNOWN = "?";
+
     /** The header of the request. */
     public record Query(String consumerGroup) {}
 
@@ -166,9 +169,11 @@ public record GroupFacts(
     /**
      * A lite topic in which the group has unfinished messages.
      *
+     * @param name {@link #UNKNOWN} unless the user may read the parent
      * @param parentOffset the parent's offset of the message at {@code offset}
      * @param lagMs the age of that message; 0 if it is unknown
      * @param subscribers some client ids; {@code *} stands for all members of a wildcard group
+     * @param finished the messages of the batch that precede the one at {@code offset}
      */
     public record LiteTopicFacts(
             String name,
@@ -177,6 +182,7 @@ public record GroupFacts(
             long lag,
             long lagMs,
             List<String> subscribers,
+            long finished,
             @Nullable Batch batch) {}
 
     /**
@@ -185,6 +191,7 @@ public record GroupFacts(
      * @param queues the number of read queues; null if this ring lacks the topic
      * @param subscribed also true while the members have not reported their subscriptions
      * @param started whether the group has a position in it
+     * @param kept the messages that the ring keeps for the offsets of a group that has changed to broadcasting
      * @param inPerSecond the recent rate of sends; measured only if the group is behind
      * @param delivered whether this leader has delivered any of its messages to the group
      */
@@ -196,6 +203,7 @@ public record GroupFacts(
             boolean pops,
             boolean started,
             long lag,
+            long kept,
             double inPerSecond,
             double outPerSecond,
             boolean delivered,
@@ -211,7 +219,8 @@ public record GroupFacts(
      * @param nextOffset the first of these that passes the group's filter; {@code endOffset} if none does, -1 if that is
      *     unknown, and null if it is the one at the offset
      * @param lagMs the age of that message; null if there is none, or if it is unknown
-     * @param stillMs the time since a commit last advanced the offset, at most {@code leaderMs}
+     * @param stillMs the time since a commit or a reset last moved the offset, at most {@code leaderMs}
+     * @param wasReset whether that was a reset
      * @param arrived the messages since the oldest unfinished one of the topic; measured only if the group is behind
      * @param archived whether only the archive has the message at the offset
      * @param batch set if that message is in flight
@@ -225,6 +234,7 @@ public record GroupFacts(
             long lag,
             @Nullable Long lagMs,
             long stillMs,
+            boolean wasReset,
             long arrived,
             boolean archived,
             @Nullable String lockOwner,

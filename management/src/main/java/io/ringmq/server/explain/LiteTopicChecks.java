@@ -96,10 +96,16 @@ final class LiteTopicChecks {
         }
     }
 
+    /** The time of a batch's last acknowledgement is unknown, so each finished message extends its time while the group works. */
+    private static long allowedMs(Progress progress, LiteTopicFacts topic) {
+        long messages = progress.acknowledgedMs() < GroupFacts.BEHIND_MS ? topic.finished() + 1 : 1;
+        return Math.min(messages * GroupFacts.BEHIND_MS, QueueChecks.CERTAINLY_STUCK_MS);
+    }
+
     private @Nullable Draft standstill(Progress progress, LiteTopicFacts topic) {
         Batch batch = topic.batch();
         if (batch != null) {
-            return batch.deliveries() >= FAILED_DELIVERIES || batch.ageMs() >= GroupFacts.BEHIND_MS
+            return batch.deliveries() >= FAILED_DELIVERIES || batch.ageMs() >= allowedMs(progress, topic)
                     ? Cause.LITE_BLOCKED.with("age", Duration.ofMillis(topic.lagMs()))
                     : null;
         }

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +25,10 @@ import java.util.stream.Collectors;
 /** Finds the queues of a group that stand still or are overloaded, and why. */
 final class QueueChecks {
     /** A queue that stands still for this long is stuck, however slow its consumer is in other queues. */
-    private static final long CERTAINLY_STUCK_MS = 300_000;
+    static final long CERTAINLY_STUCK_MS = 300_000;
+
+    /** An ordered stock consumer stays with one queue for at most this long. */
+    private static final long TURN_MS = 60_000;
 
     /** Stock consumers send their commits to a former leader until they poll their routes. */
     private static final long ROUTE_POLL_MS = 30_000;
@@ -43,6 +48,9 @@ final class QueueChecks {
     /** The clients that work through an old backlog. Their queues take turns, so each stands still for a while. */
     private final Set<String> slowClients = new HashSet<>();
 
+    /** The locked queues that are not having their turn at a backlog. */
+    private final Map<String, List<Queue>> restingByOwner = new HashMap<>();
+
     private QueueChecks(GroupEvidence evidence) {
         this.evidence = evidence;
         Set<String> behindTopics = evidence.queues().stream()
@@ -53,6 +61,10 @@ final class QueueChecks {
             String client = evidence.clientOf(queue);
             if (client != null && queue.facts().stillMs() < BEHIND_MS && hadBacklog(queue, behindTopics)) {
                 slowClients.add(client);
+            }
+            String owner = queue.facts().lockOwner();
+            if (owner != null && !(queue.isBehind() && queue.facts().stillMs() < BEHIND_MS)) {
+                restingByOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(queue);
             }
         }
     }
@@ -80,7 +92,7 @@ final class QueueChecks {
                 .sorted(Comparator.comparingLong(Queue::lagMs).reversed())
                 .forEach(queue -> checks.standstill(queue).ifPresent(draft -> {
                     found.add(checks.about(queue, draft));
-                    if (evidence.joinsWithin(queue.waitedMs()) >= MANY_JOINS) {
+                    if (draft.cause() != Cause.QUEUE_WAITS && evidence.joinsWithin(queue.waitedMs()) >= MANY_JOINS) {
                         found.add(Cause.CONSUMERS_RESTART.with());
                     }
                 }));
@@ -149,10 +161,23 @@ final class QueueChecks {
         boolean isThrottled = evidence.collect(GroupFacts::quotas).findAny().isPresent();
         // A new member has had no time to show that it is as slow as the others.
         boolean isSlow = ownMs < BEHIND_MS ? !slowClients.isEmpty() : slowClients.contains(evidence.clientOf(queue));
-        boolean takesTurns = isThrottled || isSlow;
-        return when(
-                stillMs >= (takesTurns ? CERTAINLY_STUCK_MS : BEHIND_MS),
-                stuck(queue.facts().lockOwner() != null, stillMs));
+        if (stillMs >= (isThrottled ? CERTAINLY_STUCK_MS : isSlow ? longestWaitMs(queue) : BEHIND_MS)) {
+            return Optional.of(stuck(queue.facts().lockOwner() != null, stillMs));
+        }
+        return when(stillMs >= BEHIND_MS && !isThrottled, Cause.QUEUE_WAITS.with("age", Duration.ofMillis(stillMs)));
+    }
+
+    /** Returns how long a queue of a slow client may wait. An ordered one waits only while other queues end their turns. */
+    private long longestWaitMs(Queue queue) {
+        String owner = queue.facts().lockOwner();
+        if (owner == null) {
+            return CERTAINLY_STUCK_MS;
+        }
+        long endedTurns = restingByOwner.getOrDefault(owner, List.of()).stream()
+                .filter(other -> other.facts().stillMs() < queue.waitedMs())
+                .limit(CERTAINLY_STUCK_MS / TURN_MS)
+                .count();
+        return Math.min((endedTurns + 1) * TURN_MS + GroupEvidence.SETTLE_MS, CERTAINLY_STUCK_MS);
     }
 
     private static Draft stuck(boolean ordered, long forMs) {

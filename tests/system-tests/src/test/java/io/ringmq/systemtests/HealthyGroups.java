@@ -101,7 +101,8 @@ final class HealthyGroups implements AutoCloseable {
             JsonNode explanation = stage.explain(group);
             String outcome = label + ": " + ExplainStage.verdict(explanation);
             samples.merge(outcome, 1, Integer::sum);
-            if (!explanation.path("healthy").asBoolean()) {
+            if (!explanation.at("/findings/0/severity").asText().equals("info")
+                    || !explanation.findValuesAsText("severity").stream().allMatch("info"::equals)) {
                 alarms.putIfAbsent(outcome, ExplainStage.describe(explanation));
             }
         } catch (RuntimeException | AssertionError e) {

@@ -20,6 +20,7 @@ import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.server.explain.GroupFacts;
 import io.ringmq.server.explain.GroupFacts.Batch;
 import io.ringmq.server.explain.GroupFacts.LiteFacts;
 import io.ringmq.server.explain.GroupFacts.LiteTopicFacts;
@@ -64,18 +65,29 @@ final class LiteInspector {
             return new LiteFacts(parent, false, false, 0, 0, List.of());
         }
         // The names of lite topics often identify people, so they need the right to read the parent.
-        List<LiteTopicFacts> oldest = !visibility.topic(parent)
-                ? List.of()
-                : Stream.concat(
-                                batches.namesInFlight(name, MAX_IN_FLIGHT).stream(),
-                                lite.unfinished(group, MAX_UNFINISHED).stream())
-                        .distinct()
-                        .flatMap(each -> Stream.ofNullable(facts(group, lite.topic(group.parent(), each))))
-                        .sorted(Comparator.comparingLong(LiteTopicFacts::parentOffset))
-                        .toList();
+        boolean isNamed = visibility.topic(parent);
+        List<LiteTopicFacts> oldest = Stream.of(
+                        batches.namesInFlight(name, MAX_IN_FLIGHT),
+                        longestReady(group),
+                        lite.unfinished(group, MAX_UNFINISHED))
+                .flatMap(List::stream)
+                .distinct()
+                .flatMap(each -> Stream.ofNullable(facts(group, lite.topic(group.parent(), each), isNamed)))
+                .sorted(Comparator.comparingLong(LiteTopicFacts::parentOffset))
+                .toList();
         LiteProgress progress = ring.view().liteProgress(name, parent);
         long unclaimed = progress == null ? 0 : Math.max(0, progress.unconsumed() - progress.lag());
         return new LiteFacts(parent, true, group.settings().isWildcard(), group.subscriptions(), unclaimed, oldest);
+    }
+
+    /** Returns the lite topic that has waited longest for each member. The oldest backlogs may all be abandoned. */
+    private List<String> longestReady(LiteGroup group) {
+        return members.consumers().members(group.name()).keySet().stream()
+                .flatMap(client -> Stream.ofNullable(group.subscriberOf(client)))
+                .distinct()
+                .limit(MAX_UNFINISHED)
+                .flatMap(subscriber -> lite.ready(subscriber, 1, any -> true).stream())
+                .toList();
     }
 
     /** Returns a member whose kind or topic does not fit the group, or null. */
@@ -98,7 +110,7 @@ final class LiteInspector {
         return null;
     }
 
-    private @Nullable LiteTopicFacts facts(LiteGroup group, LiteTopic topic) {
+    private @Nullable LiteTopicFacts facts(LiteGroup group, LiteTopic topic, boolean isNamed) {
         Cursor cursor = topic.cursor(group);
         if (cursor == null || cursor.position() == Cursor.NONE) {
             return null;
@@ -120,12 +132,13 @@ final class LiteInspector {
                         batches.size(cursor.queueId()),
                         0);
         return new LiteTopicFacts(
-                topic.name(),
+                isNamed ? topic.name() : GroupFacts.UNKNOWN,
                 offset,
                 position,
                 topic.end() - offset,
                 ageMs(group.parent().name(), position),
                 group.clientIds(cursor).stream().limit(MAX_SUBSCRIBERS).toList(),
+                offset - cursor.offset(),
                 batch);
     }
 

@@ -192,6 +192,7 @@ final class ProgressInspector {
                 position.messages,
                 headMs == null ? null : Math.max(0, nowMs - headMs),
                 activity.stillMs(group, topic, queueId, leaderMs),
+                activity.wasReset(group, topic, queueId),
                 oldestMs == null ? 0 : arrivedSince(topic, queueId, oldestMs),
                 position.messages > 0 && isArchived(topic, position.lag),
                 lock == null ? null : lock.owner(),
@@ -250,6 +251,7 @@ final class ProgressInspector {
                 pops(name),
                 !view.isNewGroup(group, name),
                 lag,
+                counts.broadcasts(group, name) && view.hasProgress(group, name) ? view.backlog(group, name) : 0,
                 isBehind ? inPerSecond(name) : 0,
                 ring.traffic().consumedPerSecond(group, name),
                 delivered,
@@ -268,12 +270,12 @@ final class ProgressInspector {
                         .anyMatch(queue -> view.popProgress(group, topic, queue) != null);
     }
 
-    /** The leader's own counter covers a whole minute, in which a burst that has ended would look like a steady rate. */
+    /** Over a whole minute, a burst that has ended would look like a steady rate. The index also knows the sends to a former leader. */
     private double inPerSecond(String topic) {
         long arrived = 0;
         for (int queueId : view.usedQueues(topic)) {
             if (!hasTime()) {
-                return ring.traffic().storedPerSecond(topic);
+                return ring.traffic().recentlyStoredPerSecond(topic);
             }
             arrived += arrivedSince(topic, queueId, nowMs - GroupFacts.BEHIND_MS);
         }

@@ -308,6 +308,12 @@ public final class TrafficStats {
         return perSecond(byTopic.get(topic));
     }
 
+    /** Like {@link #storedPerSecond}, but over the last 10 to 20 seconds. */
+    public double recentlyStoredPerSecond(String topic) {
+        FlowCounters counters = byTopic.get(topic);
+        return counters == null ? 0 : counters.messages().recentPerSecond(clock.millis());
+    }
+
     /** Returns the bytes stored per second in a topic over the last minute, or in all that are counted together. */
     public double storedBytesPerSecond(String topic) {
         return byTopic.getOrDefault(topic, storedOverflow)

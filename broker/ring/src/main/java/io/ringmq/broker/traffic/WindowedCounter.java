@@ -69,6 +69,11 @@ final class WindowedCounter {
         return minute.stats(nowMs);
     }
 
+    /** Returns the rate over the last 10 to 20 seconds. */
+    synchronized double recentPerSecond(long nowMs) {
+        return minute.stats(nowMs, 2).perSecond();
+    }
+
     synchronized WindowStats hour(long nowMs) {
         return hour.stats(nowMs);
     }
@@ -106,14 +111,20 @@ final class WindowedCounter {
         }
 
         WindowStats stats(long nowMs) {
+            return stats(nowMs, sums.length);
+        }
+
+        /** Covers the newest buckets, including the current one. */
+        WindowStats stats(long nowMs, int buckets) {
             advance(nowMs);
             long sum = 0;
             long count = 0;
-            for (int i = 0; i < sums.length; i++) {
-                sum += sums[i];
-                count += events[i];
+            for (int age = 0; age < buckets; age++) {
+                int index = Math.floorMod(lastBucket - age, sums.length);
+                sum += sums[index];
+                count += events[index];
             }
-            long fromMs = Math.max(startMs, (lastBucket - sums.length + 1) * bucketMs);
+            long fromMs = Math.max(startMs, (lastBucket - buckets + 1) * bucketMs);
             long spanMs = Math.max(nowMs - fromMs, SECOND_MS);
             return new WindowStats(sum, count, sum * (double) SECOND_MS / spanMs);
         }

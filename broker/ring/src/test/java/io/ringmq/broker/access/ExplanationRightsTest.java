@@ -1,9 +1,12 @@
 package io.ringmq.broker.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ringmq.admin.doctor.Doctor;
+import io.ringmq.broker.lite.LiteRing;
+import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.Records;
@@ -190,5 +193,23 @@ class ExplanationRightsTest {
                 GroupExplainer.explain(as(SecuredRing.ROOT), "billing", false).findings().stream()
                         .filter(finding -> finding.text().code().contains("login"))
                         .toList());
+    }
+
+    @Test
+    void aBlockedLiteTopicIsReportedWithoutItsNameToAUserWhoMayNotReadItsParent() {
+        Credentials watcher = secured.user("watcher", "Allow Get Group:" + LiteRing.GROUP);
+        LiteRing lite = new LiteRing(secured.ring, Entry.LEADER);
+        lite.subscribe("one", "a");
+        lite.send("a0");
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            secured.ring.timer.advance(LiteRing.INVISIBLE_MS + 100);
+            assertEquals(1, lite.receive("one").size());
+        }
+        Finding verdict = GroupExplainer.explain(as(watcher), LiteRing.GROUP, false)
+                .findings()
+                .getFirst();
+        assertEquals("lite-blocked", verdict.text().code());
+        assertEquals("?", verdict.text().args().get("liteTopic"));
+        assertNull(verdict.discardCommand());
     }
 }

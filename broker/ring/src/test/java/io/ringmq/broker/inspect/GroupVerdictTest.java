@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.ringmq.admin.doctor.Checkup;
 import io.ringmq.admin.doctor.Doctor;
 import io.ringmq.broker.call.Outcome;
 import io.ringmq.broker.call.TestCall;
@@ -15,6 +16,8 @@ import io.ringmq.broker.pop.DeliveryId;
 import io.ringmq.broker.pop.PopFeature;
 import io.ringmq.broker.pop.PopReceipt;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.broker.state.OffsetCommit;
+import io.ringmq.broker.state.Records;
 import io.ringmq.broker.twin.FakeConnection;
 import io.ringmq.broker.twin.InMemoryRings;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
@@ -43,6 +46,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -127,7 +131,8 @@ class GroupVerdictTest {
         test.send(0, "paid");
         test.ring.timer.advance(100_000);
         joinAndRead(first, "c1", "*");
-        assertTrue(explain().healthy(), () -> verdict().text());
+        assertEquals(List.of("settling"), codes());
+        assertFalse(explain().healthy());
     }
 
     @Test
@@ -381,6 +386,11 @@ class GroupVerdictTest {
 
         test.heartbeat(first, "c1", "g", "t", "*", MessageModel.BROADCASTING);
         assertEquals(List.of(0L, 0L, 0L), lagByEveryMeasure("g"));
+        assertEquals(List.of("broadcasts", "former-offsets"), codes());
+
+        test.heartbeat(second, "c2", "new", "t", "*", MessageModel.BROADCASTING);
+        assertEquals(
+                1, GroupExplainer.explain(test.rings, "new", false).findings().size());
     }
 
     @Test
@@ -389,13 +399,15 @@ class GroupVerdictTest {
         test.ring.timer.advance(100_000);
         joinAndRead(first, "c1", "*");
 
+        Checkup checkup = new Doctor(test.rings, null, Clock.systemUTC())
+                .checkup()
+                .ignoring(Set.of("key-missing", "no-one-address", "pause-consumer", "pause-old-consumer"));
         assertEquals(
                 List.of("settling"),
-                new Doctor(test.rings, null, Clock.systemUTC())
-                        .checkup().findings().stream()
-                                .filter(finding -> "g".equals(finding.group()))
-                                .map(finding -> finding.text().code())
-                                .toList());
+                checkup.findings().stream()
+                        .map(finding -> finding.text().code())
+                        .toList());
+        assertFalse(checkup.healthy());
     }
 
     @Test
@@ -413,5 +425,84 @@ class GroupVerdictTest {
                                 .stored(InMemoryRings.RING, "t", message.physicalOffset(), "g"))
                         .map(story -> story.groups().getFirst().state())
                         .toList());
+    }
+
+    /** Gives both queues a backlog, which one consumer has pulled. */
+    private void startOnBacklog() {
+        IntStream.range(0, 200).forEach(i -> test.send(i % 2, "paid"));
+        joinAndRead(first, "c1", "*");
+    }
+
+    @Test
+    void aQueueThatStandsStillIsNamedWhileTheOthersCatchUp() {
+        startOnBacklog();
+        for (int seconds = 10; seconds <= 110; seconds += 10) {
+            test.lock("g", "c1", 0);
+            test.lock("g", "c1", 1);
+            test.ring.timer.advance(10_000);
+            joinAndRead(first, "c1", "*");
+            test.commit("g", "t", 1, seconds / 10);
+            if (seconds == 60) {
+                assertEquals(List.of("catches-up", "queue-waits"), codes());
+                assertFalse(explain().healthy());
+            }
+        }
+        assertEquals(List.of("ordered-blocked"), codes());
+    }
+
+    @Test
+    void orderedQueuesThatTakeTurnsAreNotBlamed() {
+        test.ring.createTopic("t", 4);
+        IntStream.range(0, 200).forEach(i -> test.send(i % 4, "paid"));
+        IntStream.range(0, 4).forEach(queue -> test.commit("g", "t", queue, 0));
+        test.heartbeat(first, "c1", "g", "*");
+        test.ring.timer.advance(25_000);
+        long[] offsets = new long[4];
+        for (int seconds = 0; seconds < 270; seconds += 5) {
+            test.heartbeat(first, "c1", "g", "*");
+            for (int queue = 0; queue < 4; queue++) {
+                test.lock("g", "c1", queue);
+                test.pull(first, "g", queue, 0, "*");
+            }
+            test.ring.timer.advance(5_000);
+            int turn = seconds / 60 % 4;
+            test.commit("g", "t", turn, ++offsets[turn]);
+            assertEquals("catches-up", verdict().code(), "after " + seconds + " s");
+        }
+    }
+
+    @Test
+    void anOverloadedLeaderDoesNotTakeAPastBurstForTheRateOfSends() {
+        startOnBacklog();
+        test.ring.timer.advance(30_000);
+        test.commit("g", "t", 0, 10);
+        test.commit("g", "t", 1, 10);
+        test.ring.msPerUptimeReading = 1_000;
+        assertEquals("catches-up", verdict().code());
+
+        IntStream.range(0, 100).forEach(i -> test.send(0, "paid"));
+        assertFalse(codes().contains("catches-up"));
+    }
+
+    @Test
+    void aResetIsNoEvidenceOfWork() {
+        test.send(0, "paid");
+        test.send(0, "paid");
+        joinAndRead(first, "c1", "*");
+        test.ring.propose(Records.resetOffsets(List.of(new OffsetCommit("g", "t", 0, 1))));
+        assertEquals(List.of("settling"), codes());
+    }
+
+    @Test
+    void aResetGivesTheConsumersTimeForItsMessages() {
+        test.send(0, "paid");
+        joinAndRead(first, "c1", "*");
+        test.commit("g", "t", 0, 1);
+        test.ring.timer.advance(60_000);
+        test.ring.propose(Records.resetOffsets(List.of(new OffsetCommit("g", "t", 0, 0))));
+        assertFalse(codes().contains("unfinished-message"), codes()::toString);
+
+        test.ring.timer.advance(25_000);
+        assertEquals("unfinished-message", verdict().code());
     }
 }

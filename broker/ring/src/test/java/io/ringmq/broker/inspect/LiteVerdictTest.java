@@ -1,6 +1,7 @@
 package io.ringmq.broker.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -176,5 +177,33 @@ class LiteVerdictTest {
 
         test.ring.timer.advance(TimeUnit.HOURS.toMillis(4));
         assertEquals(0, lite.view().bytes());
+    }
+
+    @Test
+    void aConsumerThatWorksThroughItsBatchIsNotBlamed() {
+        join("one");
+        lite.subscribe("one", "a");
+        lite.send("a0", "a1", "a2", "a3");
+        List<LiteRing.Received> batch = lite.hold("one", "attempt");
+        for (int i = 0; i < 3; i++) {
+            test.ring.timer.advance(10_000);
+            lite.acknowledge(batch.subList(i, i + 1));
+            assertFalse(codes().contains("lite-blocked"), codes()::toString);
+        }
+        test.ring.timer.advance(20_000);
+        assertEquals(List.of("lite-blocked"), codes());
+    }
+
+    @Test
+    void abandonedLiteTopicsDoNotHideOneThatIsNotRead() {
+        join("one");
+        for (int i = 0; i < 300; i++) {
+            lite.subscribe("gone", "old" + i);
+            lite.trySend("old" + i, "x").response(ResponseCode.SUCCESS);
+        }
+        lite.subscribe("one", "a");
+        lite.send("a0");
+        test.ring.timer.advance(60_000);
+        assertEquals("lite-unread", codes().getFirst());
     }
 }

@@ -107,6 +107,8 @@ public final class TestRing implements AutoCloseable {
             CompletableFuture.failedFuture(new ConnectionFailedException("no network to " + address));
     /** The amount by which the wall clock has been set forward. */
     public long setForwardMs;
+    /** How much later each reading of the uptime is, as on an overloaded node. */
+    public long msPerUptimeReading;
     /** The disk that holds the log. */
     public final MemoryDisk files;
     /** The ring's share of the node's heap, from which its budgets are derived. */
@@ -130,6 +132,7 @@ public final class TestRing implements AutoCloseable {
     boolean restored;
 
     private final CallingThreadWorker worker = new CallingThreadWorker();
+    private long overloadedMs;
     private final Ring ring;
     private final SoloRaftGroup group;
 
@@ -291,7 +294,7 @@ public final class TestRing implements AutoCloseable {
         UniqueMessageIds ids = new UniqueMessageIds(ADDRESS.getAddress(), 1, timer, new Random(1));
         RingRuntime runtime = new RingRuntime(
                 new SetClock(),
-                timer::millis,
+                this::uptimeMs,
                 timer,
                 worker,
                 (origin, cost, step) -> {
@@ -326,6 +329,11 @@ public final class TestRing implements AutoCloseable {
                 new Flag(),
                 applier -> new SoloRaftGroup("ring-0", openLog(files), applier, leads));
         group = (SoloRaftGroup) ring.group();
+    }
+
+    private long uptimeMs() {
+        overloadedMs += msPerUptimeReading;
+        return timer.millis() + overloadedMs;
     }
 
     private final class Flag implements RestoredFlag {

@@ -70,7 +70,7 @@ public final class VerdictModel implements Model {
     /**
      * Records a verdict.
      *
-     * @param codes those of the findings, the verdict first
+     * @param codes those of the findings, the verdict first, and {@code healthy} if the explanation's field says so
      * @param askedMs the time at which it was asked for
      * @param isCalm whether no fault of the cluster can have held the group up
      */

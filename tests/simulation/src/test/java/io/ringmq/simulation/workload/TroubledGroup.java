@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A group of {@link Verdicts} with its topic, its consumers and its trouble. */
@@ -235,10 +236,13 @@ final class TroubledGroup {
         boolean isCalm = !simulation.hasInjectedFault()
                 || simulation.quietSinceMs().orElse(Long.MAX_VALUE) < askedMs - 2 * VerdictModel.AFTERMATH_MS;
         model.verdict(
-                explanation.findings().stream()
-                        .map(finding -> finding.text().code())
+                Stream.concat(
+                                explanation.findings().stream()
+                                        .map(finding -> finding.text().code()),
+                                explanation.healthy() ? Stream.of("healthy") : Stream.empty())
+                        .distinct()
                         .toList(),
-                !explanation.healthy(),
+                explanation.needsAttention(),
                 askedMs,
                 isCalm);
         // A replica that misses the departure of a member keeps it for two minutes.

@@ -107,7 +107,7 @@ public final class GroupCommand {
             throws IOException {
         Explanation explanation = cluster.run(session, "group", rings -> GroupExplainer.explain(rings, name, true));
         new Explanations(session.output()).print(explanation, allQueues);
-        return explanation.healthy() ? 0 : CliException.NOT_YET;
+        return explanation.needsAttention() ? CliException.NOT_YET : 0;
     }
 
     @Command(

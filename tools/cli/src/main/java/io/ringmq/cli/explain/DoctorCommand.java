@@ -101,7 +101,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     .note("Wrote " + bundle
                             + ". It names your nodes, users, topics and groups, and has no secrets or message bodies.");
         }
-        return checkup.healthy() ? 0 : CliException.NOT_YET;
+        return checkup.needsAttention() ? CliException.NOT_YET : 0;
     }
 
     /** Adds the rings of {@code --expect} that no nameserver lists, as rings that are down. */
@@ -129,6 +129,13 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    private static String summary(Checkup checkup, long urgent) {
+        if (urgent > 0) {
+            return urgent == 1 ? "1 finding needs attention." : urgent + " findings need attention.";
+        }
+        return checkup.healthy() ? "Nothing needs attention." : "It is too early to tell whether all groups keep up.";
+    }
+
     private void print(Checkup checkup) {
         Output output = session.output();
         if (output.isJson()) {
@@ -138,10 +145,7 @@ public final class DoctorCommand implements Callable<Integer> {
         long urgent =
                 checkup.findings().stream().filter(Finding::needsAttention).count();
         if (urgent > 0 || !quiet) {
-            output.line("Checked " + String.join(", ", checkup.rings()) + ". "
-                    + (urgent == 0
-                            ? "Nothing needs attention."
-                            : urgent == 1 ? "1 finding needs attention." : urgent + " findings need attention."));
+            output.line("Checked " + String.join(", ", checkup.rings()) + ". " + summary(checkup, urgent));
         }
         checkup.findings().stream()
                 .filter(finding -> finding.needsAttention() || !quiet)
