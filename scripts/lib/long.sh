@@ -15,7 +15,7 @@ classes_of() {
     greedy) echo GreedyClientIT ;;
     faults) echo ChaosIT FailoverIT RaftAdminIT DrivenConsumersFaultIT ImportFaultIT PushConsumerFailoverIT TablesFaultIT ;;
     security) echo AccessControlIT AccessRolloutIT SecuredClientsIT TlsIT TlsRolloutIT ServerNamesIT ClusterInitIT BasicAuthenticationIT ;;
-    console) echo ConsoleIT ConsoleOverviewIT ConsolePagesIT ConsoleActionsIT ConsoleDialogsIT ConsoleEveryPageIT AuthProxyIT OpenApiIT MonitoringIT ExplainIT ;;
+    console) echo ConsoleIT ConsoleOverviewIT ConsolePagesIT ConsoleActionsIT ConsoleDialogsIT ConsoleEveryPageIT AuthProxyIT OpenApiIT MonitoringIT ExplainIT CuresIT ;;
     packages) echo PackageIT SbomIT ManualIT ReadmeIT CommandProcessIT ContainerIT ComposeIT ShadedSdkIT ApplicationIT EarlierApplicationsIT RingIT ;;
     aws) echo AwsClusterIT ;;
   esac

@@ -29,6 +29,7 @@ final class ExpectedVerdicts {
         final List<String> verdicts = new ArrayList<>();
         final Set<String> forbidden = new HashSet<>();
         String lastExplanation = "";
+        String command = "";
         boolean isMet;
 
         Expectation(String cause, Predicate<JsonNode> details) {
@@ -42,6 +43,7 @@ final class ExpectedVerdicts {
                 verdicts.add(verdict);
             }
             isMet = verdict.equals(cause) && details.test(explanation);
+            command = explanation.at("/findings/0/command").asText();
             lastExplanation = ExplainStage.describe(explanation);
         }
     }
@@ -67,6 +69,11 @@ final class ExpectedVerdicts {
     /** Names a verdict that a group must not get on the way to the expected one. */
     void forbid(String group, String cause) {
         Objects.requireNonNull(byGroup.get(group)).forbidden.add(cause);
+    }
+
+    /** Returns the command of a group's last verdict, without the name of the program. */
+    String commandOf(String group) {
+        return Objects.requireNonNull(byGroup.get(group)).command.replaceFirst("^ringmq ", "");
     }
 
     /** Polls until each group has had its verdict, and returns the descriptions of those that have not. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -125,7 +126,21 @@ final class TroubledGroups implements AutoCloseable {
                 recoveries.expect(group, "healthy");
             }
         }
-        return recoveries.await(within);
+        List<String> mismatches = new ArrayList<>(recoveries.await(within));
+        Stream.of(
+                        Map.entry(verdicts.commandOf("stock-hangs"), "poison"),
+                        Map.entry(verdicts.commandOf("stock-retries-one"), "poison"),
+                        Map.entry(verdicts.commandOf("stock-tag"), "stock-tag"),
+                        Map.entry(verdicts.commandOf("stock-hot"), "127.0.0.1"),
+                        Map.entry(verdicts.commandOf("stock-falls-behind"), "outPerSecond"),
+                        Map.entry(recoveries.commandOf("stock-ordered-fails"), "stock-ordered-fails"))
+                .forEach(shows -> {
+                    CommandRun run = stage.shell().run(shows.getKey(), "");
+                    if (run.exitCode() != 0 || !(run.out() + run.err()).contains(shows.getValue())) {
+                        mismatches.add("'" + shows.getKey() + "' should show " + shows.getValue() + ": " + run);
+                    }
+                });
+        return mismatches;
     }
 
     private String printedCommand(String group) {
