@@ -54,6 +54,7 @@ export const zh = {
   "Group {group}: {n} in {topic}": "消费组 {group}：{topic} 中 {n} 条",
   hours: "小时",
   "Ignore it": "不保持",
+  "It is too early to tell whether all groups keep up.": "现在判断所有消费组能否跟上还为时过早。",
   "Keep it": "保持",
   "Keep it if the topic is ordered": "若为顺序主题则保持",
   "Lost messages": "丢失的消息",

@@ -55,12 +55,13 @@ function Check() {
 }
 
 function Summary({ healthy, findings, at }: Checkup & { at: number }) {
-  const n = count(findings.filter(({ severity }) => severity !== "info").length);
+  const urgent = findings.filter(({ severity }) => severity !== "info").length;
+  const calm = healthy ? t("Nothing needs attention.") : t("It is too early to tell whether all groups keep up.");
   return (
     <div class="verdict">
       <Notice tone={healthy ? "good" : TONES[findings[0]?.severity ?? "unknown"]} role="status">
         <div class="headline">
-          <h2>{healthy ? t("Nothing needs attention.") : t("Findings that need attention: {n}", { n })}</h2>
+          <h2>{urgent > 0 ? t("Findings that need attention: {n}", { n: count(urgent) }) : calm}</h2>
           <small class="unbroken">{t("As of {time}", { time: clock(at) })}</small>
         </div>
       </Notice>
