@@ -158,7 +158,7 @@ export const zhExplanations: Record<string, string> = {
   "late-acknowledgements":
     "{group} 的消费者在不可见时间结束后才确认消息，因此这些消息会被再次投递。迟到的确认：{count} 次。",
   "late-acknowledgements-cure": "请求更长的不可见时间或减少每次接收的消息数，或在处理期间延长该时间。",
-  "new-dead-letters": "消费组 {group} 有消息在每次重试时均告失败。最近十分钟的死信：{messages} 条。",
+  "new-dead-letters": "消费组 {group} 有消息在每次重试时均告失败，或被手动移入死信。最近十分钟的死信：{messages} 条。",
   "new-dead-letters-cure": "修正监听器，然后重新发送死信。",
   "quota-reached": "{kind} {name} 的配额限制了此消费组：{rate} 为每秒 {limit}。",
   "quota-reached-cure": "提高或解除配额。",
@@ -178,6 +178,9 @@ export const zhExplanations: Record<string, string> = {
   healthy: "消费组 {group} 状态正常。消费者：{members} 个。堆积量：{messages}。",
   "queue-waits": "队列 {place} 已停滞 {age}，而 {client} 在处理其他队列。现在判断它是在排队还是被阻塞还为时过早。",
   "queue-waits-cure": "请几分钟后再查看。",
+  "listener-batches": "{client} 的监听器一次最多收到 {count} 条消息，因此阻塞队列 {place} 的可能是这一批中靠后的消息。",
+  "listener-batches-cure":
+    "要找出该消息，请用 consumeMessageBatchMaxSize=1 运行消费者。否则请反复移入死信直到队列恢复，再重新发送其余死信。",
   "former-offsets": "消费组 {group} 留有改为广播之前的位点，复制环因此保留 {topic} 的 {messages} 条消息及其后的全部消息。",
   "former-offsets-cure": "若它将继续广播，请删除该消费组及其设置和死信。若消费者不能自动创建消费组，请重新创建。",
   "former-topic": "已没有成员订阅 {topic}，消费组在其中的堆积量为 {messages}。",

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One check of a cluster, with the evidence that it has gathered. Creating it blocks for some seconds. */
 public final class Doctor {
+    /** Asking the clients of a group takes half a second, or a timeout if they are frozen. */
+    private static final int MAX_ASKED_GROUPS = 10;
+
     private final Rings rings;
     private final List<Ring> all;
     private final @Nullable List<RingStatus> statuses;
@@ -175,13 +178,17 @@ public final class Doctor {
                     "some of the groups that are behind, since there are too many; see 'ringmq group list'"));
         }
         Rings responding = responding();
+        int asked = 0;
         Stream<String> connected = outlooks.stream().flatMap(timed -> timed.outlook.connected().stream());
         for (String group : Stream.concat(behind.stream(), connected)
                 .distinct()
                 .limit(Outlook.MAX_GROUPS)
                 .toList()) {
             try {
-                explanations.add(GroupExplainer.explain(responding, group, false));
+                Explanation brief = GroupExplainer.explain(responding, group, false);
+                boolean asksClients =
+                        brief.findings().stream().anyMatch(Finding::concernsClient) && asked++ < MAX_ASKED_GROUPS;
+                explanations.add(asksClients ? GroupExplainer.explain(responding, group, true) : brief);
             } catch (ClusterException e) {
                 if (e.reason() != ClusterException.Reason.NOT_FOUND) {
                     drafts.add(notChecked("group " + group + ": " + e.getMessage()));

@@ -182,7 +182,7 @@ public enum Cause {
             "ringmq message {topic} --id {message}"),
     NEW_DEAD_LETTERS(
             WARNING,
-            "Messages of group {group} have failed on every retry. Dead letters in the last ten minutes: {messages}.",
+            "Messages of group {group} have failed on every retry, or were parked. Dead letters in the last ten minutes: {messages}.",
             "Correct the listener, and then resend the dead letters.",
             "ringmq dead-letters list {group}"),
     QUOTA_REACHED(
@@ -262,6 +262,11 @@ public enum Cause {
             INFO,
             "Queue {place} has stood still for {age}, while {client} works on others. It is too early to tell whether it waits for its turn or is blocked.",
             "Ask again in a few minutes.",
+            ""),
+    LISTENER_BATCHES(
+            INFO,
+            "The listener of {client} gets up to {count} messages at once, so the one that blocks queue {place} may be a later one of the batch.",
+            "To find that message, run the consumer with consumeMessageBatchMaxSize=1. Otherwise park until the queue goes on, and resend the other dead letters.",
             ""),
     FORMER_OFFSETS(
             INFO,

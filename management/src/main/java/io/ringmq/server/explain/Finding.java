@@ -42,6 +42,11 @@ public record Finding(
         return List.of(Cause.SETTLING.code(), Cause.QUEUE_WAITS.code()).contains(text.code());
     }
 
+    /** Returns whether the group's clients can tell more about this. */
+    public boolean concernsClient() {
+        return ListenerChecks.OPEN.stream().anyMatch(cause -> cause.code().equals(text.code()));
+    }
+
     /** Returns whether nothing needs attention, and nothing is undecided. */
     public static boolean showHealth(List<Finding> findings) {
         return findings.stream().noneMatch(finding -> finding.needsAttention() || finding.undecided());

@@ -200,7 +200,8 @@ final class GroupChecks {
         boolean isBehind =
                 hasSettledConsumers() && evidence.queues().stream().anyMatch(GroupChecks::hasBacklogOfRetries);
         all.stream()
-                .filter(retries -> retries.failures() >= LOOP_FAILURES || (isBehind && retries.waiting() > 0))
+                .filter(retries -> retries.failures() >= LOOP_FAILURES
+                        || (isBehind && retries.waiting() > 0 && retries.failures() > 0))
                 .max(Comparator.comparingInt(Retries::failures))
                 .ifPresent(worst -> {
                     Draft loop = Cause.RETRY_LOOP.with(
@@ -286,7 +287,7 @@ final class GroupChecks {
             found.add(
                     Cause.CATCHES_UP.with("in", in, "out", out, "messages", lag, "remaining", Duration.ofSeconds((long)
                             Math.ceil(lag / (out - in)))));
-        } else if (!hasSettledConsumers()) {
+        } else if (!hasSettledConsumers() || in == 0) {
             found.add(Cause.SETTLING.with());
         } else {
             found.add(Cause.FALLS_BEHIND.with("in", in, "out", out, "messages", lag));

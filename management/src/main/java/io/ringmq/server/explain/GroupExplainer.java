@@ -1,6 +1,7 @@
 package io.ringmq.server.explain;
 
 import io.ringmq.remoting.body.ClientBodies.RunningInfoBody;
+import io.ringmq.remoting.body.ConsumerBuffers;
 import io.ringmq.remoting.body.MalformedBodyException;
 import io.ringmq.remoting.cluster.ClusterException;
 import io.ringmq.remoting.cluster.Replies;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,6 +47,15 @@ public final class GroupExplainer {
     /** The age of a backlog at which the alert RingMQConsumerLag begins, too. */
     private static final long MAX_SETTLING_MS = 300_000;
 
+    private static final Set<Cause> NAME_A_MESSAGE = EnumSet.of(
+            Cause.BATCH_OF_DEPARTED,
+            Cause.LISTENER_HANGS,
+            Cause.ORDERED_FAILS,
+            Cause.ORDERED_BLOCKED,
+            Cause.UNFINISHED_MESSAGE,
+            Cause.LITE_BLOCKED);
+
+    private static final int MAX_CLIENTS = 8;
     private static final long BETWEEN_DUMPS_MS = 400;
     private static final long ELECTION_POLL_MS = 500;
     private static final int MAX_ELECTION_POLLS = 12;
@@ -54,15 +65,6 @@ public final class GroupExplainer {
     private final String group;
     private final Replies replies;
     private final GroupEvidence evidence;
-    private final Map<String, CompletableFuture<Threads>> threadsByClient = new HashMap<>();
-
-    /**
-     * What two thread dumps of a client show.
-     *
-     * @param known false if the client has sent none
-     * @param unmoved the listeners that were at the same place in both
-     */
-    private record Threads(boolean known, @Nullable String unmoved) {}
 
     private GroupExplainer(Rings rings, String group) {
         this.rings = rings;
@@ -81,16 +83,17 @@ public final class GroupExplainer {
     /**
      * Explains a group. Blocks for a few seconds at most.
      *
-     * @param thorough whether to wait for an election to end, and to ask suspected Java clients for their threads
+     * @param thorough whether to wait for an election to end, and to ask suspected Java clients for their threads and buffers
      * @throws ClusterException if there is no such group, the user may not see it, or no replica responds
      */
     public static Explanation explain(Rings rings, String group, boolean thorough) {
         GroupExplainer explainer = gather(rings, group, thorough ? MAX_ELECTION_POLLS : 0);
         RecordedLosses losses = RecordedLosses.of(new Rings(rings.client(), explainer.leaders()));
-        List<Draft> drafts = explainer.drafts(losses);
+        List<Draft> ofQueues = QueueChecks.of(explainer.evidence);
+        List<Draft> drafts = explainer.drafts(losses, thorough ? explainer.withClients(ofQueues) : ofQueues);
         return explainer.explanation(
                 losses,
-                drafts.stream().map(draft -> explainer.refine(draft, thorough)).toList().stream()
+                drafts.stream().map(explainer::withMessageId).toList().stream()
                         .map(CompletableFuture::join)
                         .sorted(Comparator.comparing(Draft::cause))
                         .map(Draft::toFinding)
@@ -123,7 +126,7 @@ public final class GroupExplainer {
                 .toList();
     }
 
-    private List<Draft> drafts(RecordedLosses losses) {
+    private List<Draft> drafts(RecordedLosses losses, List<Draft> ofQueues) {
         List<Draft> drafts = new ArrayList<>(silentRings());
         boolean isComplete = drafts.isEmpty();
         if (isComplete && !evidence.exists()) {
@@ -131,7 +134,7 @@ public final class GroupExplainer {
         }
         drafts.addAll(GroupChecks.of(evidence));
         drafts.addAll(MemberChecks.of(evidence));
-        drafts.addAll(QueueChecks.of(evidence));
+        drafts.addAll(ofQueues);
         drafts.addAll(LiteTopicChecks.of(evidence));
         losses.matching(group, null).map(RecordedLosses::draft).forEach(drafts::add);
         if (drafts.stream().anyMatch(draft -> draft.cause() == Cause.LITE_NO_PARENT)) {
@@ -149,8 +152,8 @@ public final class GroupExplainer {
         }
         // The rates say nothing about the future of a group that something holds up.
         if (drafts.stream().anyMatch(draft -> draft.cause().compareTo(Cause.UNREAD_QUEUE) <= 0)) {
-            drafts.removeIf(
-                    draft -> EnumSet.of(Cause.FALLS_BEHIND, Cause.CATCHES_UP).contains(draft.cause()));
+            drafts.removeIf(draft -> EnumSet.of(Cause.FALLS_BEHIND, Cause.CATCHES_UP, Cause.HOT_QUEUE)
+                    .contains(draft.cause()));
         }
         // The silent rings may have the topic, its other queues, or the backlog.
         drafts.removeIf(draft -> !isComplete
@@ -212,32 +215,48 @@ public final class GroupExplainer {
         return silent;
     }
 
-    private CompletableFuture<Draft> refine(Draft draft, boolean askClients) {
+    private CompletableFuture<Draft> withMessageId(Draft draft) {
         Blocked blocked = draft.blocked();
-        boolean mayHang = draft.cause() == Cause.UNFINISHED_MESSAGE || draft.cause() == Cause.ORDERED_BLOCKED;
-        if (blocked == null
-                || !(mayHang
-                        || EnumSet.of(Cause.ORDERED_FAILS, Cause.BATCH_OF_DEPARTED, Cause.LITE_BLOCKED)
-                                .contains(draft.cause()))) {
+        if (blocked == null || !NAME_A_MESSAGE.contains(draft.cause())) {
             return CompletableFuture.completedFuture(draft);
         }
-        CompletableFuture<Draft> named = messageId(blocked)
+        return messageId(blocked)
                 .thenApply(id -> id.map(known -> draft.with("message", known)).orElse(draft));
-        Member member = evidence.member(blocked.client());
-        if (!askClients || !mayHang || member == null || !member.language().equals("JAVA")) {
-            return named;
-        }
-        return named.thenCombine(
-                threadsByClient.computeIfAbsent(member.id(), id -> threads(blocked.ring(), id)),
-                GroupExplainer::withThreads);
     }
 
-    /** An ordered consumer pauses between its attempts, so a listener that is not at work has failed. */
-    private static Draft withThreads(Draft draft, Threads threads) {
-        if (threads.unmoved != null) {
-            return draft.as(Cause.LISTENER_HANGS, threads.unmoved);
+    /** Asks the Java clients whose queues have stood still for longest, and refines the findings about their queues. */
+    private List<Draft> withClients(List<Draft> drafts) {
+        Map<String, CompletableFuture<Optional<ClientFacts>>> asked = new HashMap<>();
+        for (Draft draft : drafts) {
+            Blocked blocked = openBlocker(draft);
+            Member member = blocked == null ? null : evidence.member(blocked.client());
+            if (blocked != null && member != null && member.language().equals("JAVA") && asked.size() < MAX_CLIENTS) {
+                asked.computeIfAbsent(member.id(), id -> ask(blocked.ring(), id));
+            }
         }
-        return threads.known && draft.cause() == Cause.ORDERED_BLOCKED ? draft.as(Cause.ORDERED_FAILS, null) : draft;
+        boolean finishes = evidence.finishesMessages();
+        boolean settled = evidence.joinedMs() >= GroupEvidence.SETTLE_MS;
+        Set<String> withGaps = evidence.queues().stream()
+                .map(Queue::facts)
+                .filter(queue -> queue.lag() < queue.endOffset() - queue.offset())
+                .map(QueueFacts::topic)
+                .collect(Collectors.toSet());
+        List<Draft> refined = new ArrayList<>();
+        for (Draft draft : drafts) {
+            Blocked blocked = openBlocker(draft);
+            CompletableFuture<Optional<ClientFacts>> answer = blocked == null ? null : asked.get(blocked.client());
+            ClientFacts client = answer == null ? null : answer.join().orElse(null);
+            refined.addAll(
+                    blocked == null || client == null
+                            ? List.of(draft)
+                            : new ListenerChecks(client, finishes, settled)
+                                    .refine(draft, blocked, !withGaps.contains(blocked.topic())));
+        }
+        return refined;
+    }
+
+    private static @Nullable Blocked openBlocker(Draft draft) {
+        return ListenerChecks.OPEN.contains(draft.cause()) ? draft.blocked() : null;
     }
 
     /** The result is empty if the user may not read the topic. */
@@ -261,38 +280,39 @@ public final class GroupExplainer {
                 .orElse(null);
     }
 
-    private CompletableFuture<Threads> threads(String ring, String client) {
+    private CompletableFuture<Optional<ClientFacts>> ask(String ring, String client) {
         String address = replicaWith(
                 ring,
                 facts -> facts.members().stream().anyMatch(member -> member.id().equals(client)));
-        Threads unknown = new Threads(false, null);
-        return dump(ring, address, client)
-                .thenCompose(first -> first.isEmpty()
-                        ? CompletableFuture.completedFuture(unknown)
+        Command request = Command.request(
+                RequestCode.GET_CONSUMER_RUNNING_INFO, new GetConsumerRunningInfoHeader(group, client, true));
+        return rings.client()
+                .send(ring, address, request)
+                .thenCompose(first -> !first.succeeded()
+                        ? CompletableFuture.completedFuture(Optional.empty())
                         : rings.client()
                                 .transport()
                                 .delay(BETWEEN_DUMPS_MS)
-                                .thenCompose(paused -> dump(ring, address, client))
-                                .thenApply(second -> second.map(
-                                                later -> new Threads(true, ListenerStacks.unmoved(first.get(), later)))
-                                        .orElse(unknown)));
+                                .thenCompose(paused -> rings.client().send(ring, address, request))
+                                .thenApply(second ->
+                                        second.succeeded() ? factsOf(client, first, second) : Optional.empty()));
     }
 
-    private CompletableFuture<Optional<Map<String, List<String>>>> dump(
-            String ring, @Nullable String address, String client) {
-        Command request = Command.request(
-                RequestCode.GET_CONSUMER_RUNNING_INFO, new GetConsumerRunningInfoHeader(group, client, true));
-        return rings.client().send(ring, address, request).thenApply(reply -> {
-            try {
-                return Optional.ofNullable(
-                                reply.succeeded()
-                                        ? RunningInfoBody.decode(reply.body()).threads()
-                                        : null)
-                        .map(dump -> ListenerStacks.of(dump, group, client, evidence.pops()));
-            } catch (MalformedBodyException unknownFormat) {
+    private Optional<ClientFacts> factsOf(String client, Reply first, Reply second) {
+        try {
+            String before = RunningInfoBody.decode(first.body().duplicate()).threads();
+            RunningInfoBody info = RunningInfoBody.decode(second.body().duplicate());
+            String after = info.threads();
+            if (before == null || after == null) {
                 return Optional.empty();
             }
-        });
+            String unmoved = ListenerStacks.unmoved(
+                    ListenerStacks.of(before, group, client, evidence.pops()),
+                    ListenerStacks.of(after, group, client, evidence.pops()));
+            return Optional.of(new ClientFacts(info.properties(), ConsumerBuffers.decode(second.body()), unmoved));
+        } catch (MalformedBodyException unknownFormat) {
+            return Optional.empty();
+        }
     }
 
     private Explanation explanation(RecordedLosses losses, List<Finding> findings) {

@@ -95,6 +95,7 @@ final class TroubledGroups implements AutoCloseable {
         }
         hangs();
         blockersThatNoPullPasses();
+        blockersAmongSlowQueues();
         lateAcknowledgements();
         memberships(other);
         clients.forEach(this::startWithUser);
@@ -156,6 +157,19 @@ final class TroubledGroups implements AutoCloseable {
         stage.fill("stock-poison-full", 1_500);
         startOrdered(stock, "stock-poison-last", "poison", "fail");
         startOrdered(stock, "stock-poison-full", "poison", "fail");
+    }
+
+    /** The ring alone takes such a queue for one that waits for its turn, for longer than the test waits. */
+    private void blockersAmongSlowQueues() {
+        String fails = topic("stock-slow-fails", QUEUES);
+        verdicts.expect(fails, "ordered-fails", blames(stage.poison(fails)));
+        verdicts.forbid(fails, "listener-hangs");
+        stage.fill(fails, BACKLOG);
+        startOrdered(stock, fails, "poison", "fail", "threads", QUEUES, "work-ms", 2_000);
+        String hangs = topic("stock-slow-hangs", QUEUES);
+        verdicts.expect(hangs, "listener-hangs", blames(stage.poison(hangs)));
+        stage.fill(hangs, BACKLOG);
+        stock.start(hangs, "poison", "hang", "threads", QUEUES, "work-ms", 1_000);
     }
 
     private String topic(String name, int queues) {

@@ -1,0 +1,47 @@
+package io.ringmq.server.explain;
+
+import io.ringmq.remoting.body.ConsumerBuffers;
+import io.ringmq.remoting.body.ConsumerBuffers.Buffer;
+import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.server.explain.Draft.Blocked;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a consumer has said about itself in two responses with a thread dump.
+ *
+ * @param unmoved the listeners that were at the same place in both dumps, or null
+ */
+record ClientFacts(
+        Map<String, String> properties,
+        ConsumerBuffers buffers,
+        @Nullable String unmoved) {
+    @Nullable
+    Buffer bufferOf(Blocked message) {
+        return buffers.queues().get(new MessageQueue(message.topic(), message.ring(), message.queue()));
+    }
+
+    /** Returns how many messages the listener gets at once. */
+    int batchSize() {
+        return count("consumeMessageBatchMaxSize");
+    }
+
+    /** Returns whether the client has more messages than its threads can work on. */
+    boolean hasBacklog() {
+        return buffers.queues().values().stream().mapToLong(Buffer::count).sum()
+                > (long) count("PROP_THREADPOOL_CORE_SIZE") * batchSize();
+    }
+
+    /** Returns the client's time. It can be early by the 20 s for which a pull waits. */
+    long nowMs() {
+        return buffers.queues().values().stream()
+                .mapToLong(Buffer::pulledAtMs)
+                .max()
+                .orElse(0);
+    }
+
+    private int count(String property) {
+        String text = properties.getOrDefault(property, "");
+        return text.matches("[1-9]\\d{0,8}") ? Integer.parseInt(text) : 1;
+    }
+}
