@@ -49,7 +49,13 @@ final class LitePopService implements DeadlineScheduler.Source {
     private final DeadlineScheduler releases;
 
     /** The parts that serve all kinds of pops. */
-    record Shared(PopBudgets budgets, PopReader reader, PopClock times, PopReplays replays, PopLimits limits) {}
+    record Shared(
+            PopChecks checks,
+            PopBudgets budgets,
+            PopReader reader,
+            PopClock times,
+            PopReplays replays,
+            PopLimits limits) {}
 
     LitePopService(RingServices ring, LiteState state, LiteBatches batches, LitePolling polling, Shared shared) {
         this.ring = ring;
@@ -192,6 +198,7 @@ final class LitePopService implements DeadlineScheduler.Source {
             Refusal refusal = ring.rights()
                     .recheck(pop.call(), pop.request().group(), pop.request().topic());
             refusal = refusal == null ? ring.proposals().notLeading() : refusal;
+            refusal = refusal == null ? shared.checks.settingsRefusal(pop.request()) : refusal;
             if (refusal == null) {
                 attempt(pop, 1);
             } else {

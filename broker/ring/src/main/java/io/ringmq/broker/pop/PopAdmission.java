@@ -64,7 +64,7 @@ final class PopAdmission implements Operation<PopRequest, PopResult> {
         }
         PopChecks.requireInvisible(request.invisibleMs(), 1);
         checks.requireSource(request.group(), request.topic(), request.queueId());
-        Refusal stale = checks.orderRefusal(request);
+        Refusal stale = checks.settingsRefusal(request);
         if (stale != null) {
             throw new RefusedException(stale);
         }

@@ -84,15 +84,29 @@ final class PopChecks {
                             + "] does not exist, create it with 'ringmq group create' or 'mqadmin updateSubGroup'");
         }
         if (!group.consumeEnabled()) {
-            throw new RefusedException(
-                    Reason.FORBIDDEN, "subscription group no permission, " + name + " may not consume");
+            throw new RefusedException(switchedOff(group));
         }
     }
 
-    /** Returns the refusal of a pop that does not fit the settings of its group, which may just have changed, or else null. */
+    private static Refusal switchedOff(GroupConfig group) {
+        return new Refusal(Reason.FORBIDDEN, "subscription group no permission, " + group.name() + " may not consume");
+    }
+
+    private static Refusal switchedOff(TopicConfig topic) {
+        return new Refusal(Reason.FORBIDDEN, "the topic[" + topic.name() + "] peeking message is forbidden");
+    }
+
+    /** Returns the refusal of a pop that does not fit the settings of its group or topic, which may just have changed, or else null. */
     @Nullable
-    Refusal orderRefusal(PopRequest pop) {
+    Refusal settingsRefusal(PopRequest pop) {
         GroupConfig group = view.group(pop.group());
+        if (group != null && !group.consumeEnabled()) {
+            return switchedOff(group);
+        }
+        TopicConfig topic = view.topic(pop.topic());
+        if (topic != null && !topic.readable()) {
+            return switchedOff(topic);
+        }
         if (group != null && !pop.isLite() && group.lite().topic() != null) {
             return new Refusal(pop.followsGroup() ? Reason.STALE_SUBSCRIPTION : Reason.FORBIDDEN, group.liteOnly());
         }
@@ -116,7 +130,7 @@ final class PopChecks {
             throw unknownTopic(name);
         }
         if (!topic.readable()) {
-            throw new RefusedException(Reason.FORBIDDEN, "the topic[" + name + "] peeking message is forbidden");
+            throw new RefusedException(switchedOff(topic));
         }
         return topic;
     }

@@ -87,7 +87,7 @@ public final class PopFeature implements Feature.ArrivalListener {
                 liteTopics,
                 pops.lite(),
                 litePolling,
-                new LitePopService.Shared(budgets, reader, times, replays, limits));
+                new LitePopService.Shared(checks, budgets, reader, times, replays, limits));
         PopService service =
                 new PopService(ring, checks, budgets, pops, selector, reader, polling, times, revival, replays);
         receipts = new ReceiptWire(ring.identity().ringName(), view);

@@ -292,7 +292,7 @@ final class PopService {
     private void resume(PendingPop pop) {
         PopRequest request = pop.request();
         Refusal refusal = rights.recheck(pop.call(), request.group(), request.topic());
-        refusal = refusal == null ? checks.orderRefusal(request) : refusal;
+        refusal = refusal == null ? checks.settingsRefusal(request) : refusal;
         if (refusal == null) {
             attempt(pop, 1);
         } else {

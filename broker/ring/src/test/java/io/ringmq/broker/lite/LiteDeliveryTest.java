@@ -20,6 +20,8 @@ import io.ringmq.broker.pop.PopRequest;
 import io.ringmq.broker.pop.PopResult;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.broker.ring.TestRing;
+import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
+import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
@@ -121,6 +123,22 @@ class LiteDeliveryTest {
         waiting = ring.await("one");
         ring.send("b0");
         assertEquals("b0", bodies(LiteRing.messages(waiting)));
+    }
+
+    @Test
+    void aWaitingPopGetsNothingOnceItsGroupIsSwitchedOff() {
+        ring.subscribe("one", "a");
+        RecordingOutcome<PopResult> waiting = ring.await("one");
+        ring.leader
+                .handle(GroupRules.change(
+                        SubscriptionGroupBody.decode(ring.leader
+                                .handle(GroupRules.get(LiteRing.GROUP))
+                                .response(ResponseCode.SUCCESS)
+                                .body()),
+                        new GroupRules.Change(false, null, null, null, null, null)))
+                .response(ResponseCode.SUCCESS);
+        ring.send("a0");
+        waiting.refusal(Reason.FORBIDDEN);
     }
 
     /** apache/rocketmq#11191. */

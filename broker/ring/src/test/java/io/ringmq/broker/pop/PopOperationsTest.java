@@ -21,7 +21,9 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
 import io.ringmq.broker.state.TopicConfig;
 import io.ringmq.raft.SoloRaftGroup;
+import io.ringmq.remoting.body.GroupBodies.SubscriptionGroupBody;
 import io.ringmq.remoting.body.RouteBodies.Permissions;
+import io.ringmq.remoting.cluster.GroupRules;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
@@ -31,6 +33,7 @@ import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
 import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
+import io.ringmq.remoting.protocol.ResponseCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -352,6 +355,18 @@ class PopOperationsTest {
         assertEquals(
                 List.of("a"),
                 texts(assertInstanceOf(Popped.class, waiting.result()).batches().get(0)));
+    }
+
+    @Test
+    void aWaitingPopGetsNothingOnceItsGroupIsSwitchedOff() {
+        RecordingOutcome<PopResult> waiting = pop(15_000, false);
+        waiting.assertPending();
+        leader.handle(GroupRules.change(
+                        SubscriptionGroupBody.defaults("cg"),
+                        new GroupRules.Change(false, null, null, null, null, null)))
+                .response(ResponseCode.SUCCESS);
+        entry.onWorker(() -> send("a"));
+        waiting.refusal(Reason.FORBIDDEN);
     }
 
     @Test
