@@ -19,7 +19,7 @@ public final class Queries {
     /** The maximum number of body bytes that are shown. */
     public static final int MAX_BODY_BYTES = 4 << 20;
 
-    /** An optional field beside a {@link WaitingSearch}: the lowest position among the timed messages of its earliest due time. */
+    /** An optional field beside a {@link WaitingSearch}: the lowest position among the messages of its earliest due time. */
     public static final String FROM_POSITION = "fromPosition";
 
     /** An optional field beside a {@link WaitingSearch}: whether to count the matches instead of listing them. */

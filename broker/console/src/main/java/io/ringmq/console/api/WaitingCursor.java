@@ -85,7 +85,7 @@ record WaitingCursor(long dueMs, String ring, long position) implements Comparab
                 .orElse(0);
         WaitingCursor end =
                 new WaitingCursor(resumeAt, name, Objects.requireNonNullElse(page.resumePosition(), afterItems));
-        // Among transactions, and in release 0.4.0, a ring continues only at a time, and may not get past that.
+        // In release 0.4.0, a ring continues only at a time, and may not get past that.
         return end.compareTo(this) > 0 ? end : before(dueMs + 1);
     }
 

@@ -172,7 +172,7 @@ final class PendingMessageBrowser {
     /**
      * Searches the pending messages. They have no index, so the search is a sequential scan.
      *
-     * @param fromPosition the lowest position among the timed messages that are due at the query's earliest time
+     * @param fromPosition the lowest position among the messages that are due at the query's earliest time
      * @param onlyCounts whether to count the matches instead of listing them
      */
     WaitingPage find(WaitingSearch query, long fromPosition, boolean onlyCounts) {
@@ -181,10 +181,12 @@ final class PendingMessageBrowser {
                 query.limit(),
                 (item, message) -> belongsTo(topic, item, message) && matches(item, message, query.search()));
         page.onlyCounts = onlyCounts;
+        TimerKey from = new TimerKey(Math.max(0, query.fromMs()), Math.max(0, fromPosition));
         if (query.transactions()) {
-            visitHalfMessages(halfMessages(half -> half.topic().equals(topic) && dueMs(half) >= query.fromMs()), page);
+            visitHalfMessages(
+                    halfMessages(half -> half.topic().equals(topic) && key(half).compareTo(from) >= 0), page);
         } else {
-            visitTimed(new TimerKey(Math.max(0, query.fromMs()), Math.max(0, fromPosition)), topic, page);
+            visitTimed(from, topic, page);
         }
         TimerKey next = page.resumeAt;
         return next == null
@@ -324,6 +326,11 @@ final class PendingMessageBrowser {
 
     private TimerKey key(QueueEntry delayed) {
         return new TimerKey(dueMs(delayed), delayed.physicalOffset());
+    }
+
+    /** Half messages of one due time are listed by their numbers, which rise with their positions. */
+    private TimerKey key(PendingTransaction half) {
+        return new TimerKey(dueMs(half), half.physicalOffset());
     }
 
     /** Returns the due time in wall-clock time, which the keys of timers also use. */

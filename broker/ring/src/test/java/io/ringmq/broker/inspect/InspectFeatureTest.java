@@ -241,20 +241,35 @@ class InspectFeatureTest {
             String delay = ids.indexOf(id) % 2 == 0 ? "TIMER_DELAY_SEC\00110" : "DELAY\0013";
             ring.send("t", id, "UNIQ_KEY\1" + id + "\2" + delay + "\2").response(ResponseCode.SUCCESS);
         }
+        assertPagedInOneDueTime(ids, false);
+    }
+
+    @Test
+    void aSearchContinuesAmongTransactionsOfOneDueTime() {
+        List<String> ids = List.of("a", "b", "c");
+        for (String id : ids) {
+            ring.send("t", id, "UNIQ_KEY\1" + id + "\2TRAN_MSG\1true\2PGROUP\1pg\2")
+                    .response(ResponseCode.SUCCESS);
+        }
+        assertPagedInOneDueTime(ids, true);
+    }
+
+    private void assertPagedInOneDueTime(List<String> ids, boolean transactions) {
         List<Waiting> listed = new ArrayList<>();
         WaitingPage page = new WaitingPage(List.of(), 0, 0L, 0L);
         while (page.resumeAt() != null && listed.size() <= ids.size()) {
-            assertEquals(ids.size() - listed.size(), next(page, true).counted());
-            page = next(page, false);
+            assertEquals(
+                    ids.size() - listed.size(), next(page, transactions, true).counted());
+            page = next(page, transactions, false);
             listed.addAll(page.items());
         }
         assertEquals(ids, listed.stream().map(Waiting::id).toList());
         assertEquals(1, listed.stream().map(Waiting::dueAt).distinct().count());
     }
 
-    private WaitingPage next(WaitingPage page, boolean onlyCount) {
-        Map<String, String> fields = new HashMap<>(
-                RecordJson.fields(new WaitingSearch("t", false, "", Objects.requireNonNull(page.resumeAt()), 1)));
+    private WaitingPage next(WaitingPage page, boolean transactions, boolean onlyCount) {
+        Map<String, String> fields = new HashMap<>(RecordJson.fields(
+                new WaitingSearch("t", transactions, "", Objects.requireNonNull(page.resumeAt()), 1)));
         fields.put(Queries.FROM_POSITION, String.valueOf(page.resumePosition()));
         fields.put(Queries.ONLY_COUNT, String.valueOf(onlyCount));
         return RecordJson.decode(
