@@ -18,7 +18,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A message as the HTTP API shows it. */
+/**
+ * A message as the HTTP API shows it.
+ *
+ * @param handled whether a dead letter has been resent or dismissed; null for any other message
+ * @param resent whether a handled dead letter was resent rather than dismissed; null if its ring does not remember
+ */
 public record MessageView(
         String ring,
         @Int64 long position,
@@ -35,7 +40,8 @@ public record MessageView(
         int retries,
         Map<String, String> properties,
         Body body,
-        @Nullable Boolean handled) {
+        @Nullable Boolean handled,
+        @Nullable Boolean resent) {
     /** The number of body bytes that lists show. */
     public static final int PREVIEW_BYTES = 256;
 
@@ -62,11 +68,12 @@ public record MessageView(
                 stored.reconsumeTimes(),
                 properties,
                 Body.of(stored.sysFlag(), stored.body(), bodyBytes),
+                null,
                 null);
     }
 
     /** Returns a copy of this dead letter that records whether it has been resent or dismissed. */
-    public MessageView withHandled(boolean isHandled) {
+    public MessageView withHandled(boolean isHandled, @Nullable Boolean wasResent) {
         return new MessageView(
                 ring,
                 position,
@@ -83,7 +90,8 @@ public record MessageView(
                 retries,
                 properties,
                 body,
-                isHandled);
+                isHandled,
+                wasResent);
     }
 
     /**

@@ -40,6 +40,7 @@ class MessageMergeTest {
                                 0,
                                 Map.of(),
                                 new MessageView.Body(0, false, false, ""),
+                                null,
                                 null))
                         .toList(),
                 more,

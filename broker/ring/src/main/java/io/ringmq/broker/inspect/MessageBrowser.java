@@ -2,6 +2,7 @@ package io.ringmq.broker.inspect;
 
 import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.DeadLetterOutcomes;
 import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.state.SystemTopics;
 import io.ringmq.remoting.message.MessageLayout;
@@ -163,9 +164,12 @@ final class MessageBrowser {
         }
 
         MessageView annotate(MessageView message) {
-            return TopicNames.isDeadLetter(topic)
-                    ? message.withHandled(of(message.queue()).isHandled(message.offset()))
-                    : message;
+            if (!TopicNames.isDeadLetter(topic)) {
+                return message;
+            }
+            Boolean resent = new DeadLetterOutcomes(view, topic, message.queue()).wasResent(message.offset());
+            boolean handled = of(message.queue()).isHandled(message.offset());
+            return message.withHandled(handled, handled ? resent : null);
         }
     }
 

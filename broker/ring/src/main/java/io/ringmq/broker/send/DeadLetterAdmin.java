@@ -11,6 +11,7 @@ import io.ringmq.broker.message.StoredMessages;
 import io.ringmq.broker.proposal.Proposals;
 import io.ringmq.broker.state.ApplyResult;
 import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.DeadLetterOutcomes;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.OffsetCondition;
@@ -29,11 +30,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resends and dismisses dead-letter messages, on the leader. A resent message is copied to the retry topic that its
- * group reads, without delay and with its attempt count reset. Its {@linkplain DeadLetterMarks mark} is stored in the
+ * group reads, without delay and with its attempt count reset. Its {@linkplain DeadLetterMarks mark} and {@linkplain DeadLetterOutcomes outcome} are stored in the
  * same log entry. Reads the log, so it must run on a worker thread.
  */
 final class DeadLetterAdmin {
@@ -67,11 +69,20 @@ final class DeadLetterAdmin {
     void resend(Call call, String group, long position, Outcome<Boolean> outcome) {
         proposals.requireDiskSpace();
         WireMessage message = readDeadLetter(group, position);
-        mark(call, message, copies(call, group, List.of(message)), outcome);
+        resendAndMark(call, message, copies(call, group, List.of(message)), outcome);
+    }
+
+    private void resendAndMark(Call call, WireMessage message, List<ProposedRecord> copies, Outcome<Boolean> outcome) {
+        List<ProposedRecord> proposed = new ArrayList<>(copies);
+        proposed.addAll(outcomes(call, message, true));
+        mark(call, message, proposed, outcome);
     }
 
     void dismiss(Call call, String group, long position, Outcome<Done> outcome) {
-        mark(call, readDeadLetter(group, position), List.of(), outcome.from(marked -> {
+        WireMessage message = readDeadLetter(group, position);
+        List<OffsetCondition> conditions = markConditions(call, message);
+        boolean closesIt = conditions != null && !conditions.isEmpty();
+        mark(call, message, closesIt ? outcomes(call, message, false) : List.of(), outcome.from(marked -> {
             if (!marked) {
                 throw noCapacity();
             }
@@ -100,7 +111,7 @@ final class DeadLetterAdmin {
             if (copies.isEmpty()) {
                 throw noCapacity();
             }
-            mark(call, message, copies, outcome);
+            resendAndMark(call, message, copies, outcome);
             return;
         }
         if (conditions.isEmpty()) {
@@ -112,9 +123,11 @@ final class DeadLetterAdmin {
             // A bulk resend passes the message by raising the floor, and leaves its slot as it is.
             proposed.add(withCost(call, floor));
         }
-        proposed.add(withCost(call, conditions.getLast().guarding(guarded)));
+        List<ProposedRecord> outcomes = outcomes(call, message, !copies.isEmpty());
+        proposed.add(withCost(call, conditions.getLast().guarding(guarded + outcomes.size())));
         int guard = proposed.size() - 1;
         proposed.addAll(copies.subList(copies.size() - guarded, copies.size()));
+        proposed.addAll(outcomes);
         proposals.propose(call, proposed, outcome.after(results -> {
             requireStored(results);
             if (results.get(guard) instanceof ApplyResult.Skipped) {
@@ -199,7 +212,12 @@ final class DeadLetterAdmin {
         long handled = marks.openBelow(end);
         List<ProposedRecord> proposed = resend ? copies(call, group, messages) : new ArrayList<>();
         int guard = proposed.size() - messages.size();
-        proposed.add(guard, withCost(call, marks.raisingFloor(marks.nextOpen(end), messages.size())));
+        LongStream offsets = resend
+                ? messages.stream().mapToLong(WireMessage::queueOffset)
+                : LongStream.range(Math.max(0, end - DeadLetterOutcomes.CAPACITY), end)
+                        .filter(offset -> !marks.isHandled(offset));
+        proposed.addAll(outcomes(call, TopicNames.deadLetter(group), marks.queueId(), offsets, resend));
+        proposed.add(guard, withCost(call, marks.raisingFloor(marks.nextOpen(end), proposed.size() - guard)));
         proposals.propose(call, proposed, outcome.from(results -> {
             requireStored(results);
             return results.get(guard) instanceof ApplyResult.Skipped
@@ -275,6 +293,23 @@ final class DeadLetterAdmin {
         return popped && topic != null && TopicNames.reasonInvalid(topic) == null
                 ? TopicNames.popRetry(group, topic)
                 : TopicNames.retry(group);
+    }
+
+    private List<ProposedRecord> outcomes(Call call, WireMessage message, boolean resent) {
+        return outcomes(call, message.topic(), message.queueId(), LongStream.of(message.queueOffset()), resent);
+    }
+
+    /** Returns the records of an outcome, or none if only the reserve of the offset budget is left, which the marks need. */
+    private List<ProposedRecord> outcomes(Call call, String topic, int queueId, LongStream offsets, boolean resent) {
+        List<OffsetCondition> slots = new DeadLetterOutcomes(view, topic, queueId).recording(offsets, resent);
+        if (slots.isEmpty()) {
+            return List.of();
+        }
+        ByteCost first = cost(call, slots.getFirst());
+        long bytes = slots.stream().mapToLong(slot -> cost(call, slot).bytes()).sum();
+        return new ByteCost(first.budget(), first.user(), first.key(), bytes, false).refusal() == null
+                ? slots.stream().map(slot -> withCost(call, slot)).toList()
+                : List.of();
     }
 
     private ProposedRecord withCost(Call call, OffsetCondition mark) {

@@ -31,7 +31,7 @@ public final class DeadLetterMarks {
     /** The maximum number of blocks above the floor that can have marks at the same time. */
     public static final int MAX_SLOTS = 256;
 
-    private static final String FLOOR_GROUP = GroupNames.SYSTEM_PREFIX + "HANDLED";
+    static final String FLOOR_GROUP = GroupNames.SYSTEM_PREFIX + "HANDLED";
     private static final int BLOCK = Integer.SIZE;
     private static final List<String> SLOT_GROUPS = IntStream.range(0, MAX_SLOTS)
             .mapToObj(slot -> FLOOR_GROUP + "_" + slot)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.DeadLetterMarks;
+import io.ringmq.broker.state.DeadLetterOutcomes;
 import io.ringmq.broker.state.OffsetCondition;
 import io.ringmq.broker.state.Records;
 import io.ringmq.remoting.body.DeadLetterStateBody;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -289,5 +291,49 @@ class DeadLetterAdminTest {
                     ring.handle(request).response(ResponseCode.SUCCESS).body(), JsonNode.class);
             assertEquals(deadLetters ? List.of("2") : List.of(), listing.findValuesAsText("deadLetters"));
         }
+    }
+
+    private String outcomes() {
+        return listed(false).stream()
+                .map(letter -> letter.resent() == null ? "-" : letter.resent() ? "r" : "d")
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void everyWayOfHandlingRecordsWhetherItResent() {
+        storeDeadLetters(8, 0);
+        dismiss(1);
+        one(RequestCode.RESEND_DEAD_LETTER, 2, ResponseCode.SUCCESS);
+        ring.handle(ifOpen(RequestCode.DISMISS_DEAD_LETTER, 4)).response(ResponseCode.SUCCESS);
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 0)).response(ResponseCode.SUCCESS);
+        assertEquals("rdr-d---", outcomes());
+        step(true, EVER);
+        storeDeadLetters(20, 0);
+        one(RequestCode.RESEND_DEAD_LETTER, 9, ResponseCode.SUCCESS);
+        step(false, EVER);
+        assertEquals("rdrrdrrrdr" + "d".repeat(18), outcomes());
+        dismiss(0);
+        one(RequestCode.RESEND_DEAD_LETTER, 1, ResponseCode.SUCCESS);
+        assertEquals("rrrrdrrrdr" + "d".repeat(18), outcomes());
+        assertEquals(Set.of(), ring.view().groupsConsuming(DEAD));
+    }
+
+    @Test
+    void anOvertakenRequestRecordsNoOutcome() {
+        storeDeadLetters(3, 0);
+        markBeforeNextProposal(marks -> marks.raisingFloor(2, 0));
+        ring.handle(ifOpen(RequestCode.RESEND_DEAD_LETTER, 1)).response(ResponseCode.ILLEGAL_OPERATION);
+        markBeforeNextProposal(marks -> marks.raisingFloor(3, 0));
+        assertEquals(0, step(true, EVER).handled());
+        assertEquals("---", outcomes());
+    }
+
+    @Test
+    void theOutcomesOfOldDeadLettersAreForgottenRatherThanWrong() {
+        storeDeadLetters(DeadLetterOutcomes.CAPACITY + 40, 0);
+        one(RequestCode.RESEND_DEAD_LETTER, 0, ResponseCode.SUCCESS);
+        step(false, EVER);
+        assertEquals("-".repeat(48) + "d".repeat(152), outcomes());
+        assertEquals(false, new DeadLetterOutcomes(ring.view(), DEAD, 0).wasResent(DeadLetterOutcomes.CAPACITY));
     }
 }
