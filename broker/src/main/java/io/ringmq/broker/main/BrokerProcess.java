@@ -54,6 +54,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,6 +86,7 @@ public final class BrokerProcess implements AutoCloseable {
     private volatile Runnable drainGrpc = () -> {};
 
     private volatile StopWait.Blockers stopBlockers = first -> List.of();
+    private volatile Supplier<@Nullable String> restartReport = () -> null;
     private volatile Stop stop = Stop.NONE;
 
     private BrokerProcess(BrokerConfig config, Consumer<Throwable> onFailure, @Nullable Runnable restart) {
@@ -220,6 +222,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     private void serve(HttpServer http, ConsoleServer console, ScheduledTimer timer) {
         http.route("/", console);
+        restartReport = console::restartReport;
         Timer.Timeout ticks = timer.every("the samples of the console", CONSOLE_TICK_MS, Runnable::run, console::tick);
         resources.<AutoCloseable>add(ticks::cancel);
     }
@@ -378,7 +381,7 @@ public final class BrokerProcess implements AutoCloseable {
             LOG.info("no adminKeyFile is set: ringmq admin cannot be used with this node");
             return null;
         }
-        return new AdminAccess(key, node, NodeSecurity.open(config, key, data, resources));
+        return new AdminAccess(key, node, NodeSecurity.open(config, key, data, resources), () -> restartReport.get());
     }
 
     /**

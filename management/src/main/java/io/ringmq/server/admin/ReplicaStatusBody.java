@@ -54,6 +54,9 @@ public record ReplicaStatusBody(
         @Nullable ArchiveView archive,
         @Nullable PacksView packs) {
 
+    /** A header field beside this body, in which a node's console tells the others about its last rolling restart. */
+    public static final String RESTART_FIELD = "rollingRestart";
+
     /** Creates a status without a view of the archive and the packs. */
     public ReplicaStatusBody(
             String ring,

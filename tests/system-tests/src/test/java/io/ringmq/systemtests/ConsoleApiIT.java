@@ -380,8 +380,17 @@ class ConsoleApiIT {
         api.post(RESTART, "{'nodes':['n1'],'settleSeconds':600}");
         api.until("rings", "/nodes/1/maintenance", true);
         api.error("POST", RESTART, "{}", "refused");
+        ApiClient other = new ApiClient(cluster, 2);
+        String anyRestart = RESTART + "?anyNode=true";
+        assertEquals(
+                "n0",
+                other.until(anyRestart, "/nodes/0/state", "draining")
+                        .path("coordinator")
+                        .asText());
+        assertTrue(other.get(RESTART).isNull());
         api.send("DELETE", RESTART, "");
         api.until(RESTART, "/state", "cancelled");
+        other.until(anyRestart, "/state", "cancelled");
         api.until("rings", "/nodes/1/maintenance", false);
 
         long firstSampleMs = api.until(
@@ -395,8 +404,10 @@ class ConsoleApiIT {
         for (int node : new int[] {1, 0}) {
             assertEquals(75, cluster.await().first("the end of n" + node, TIMEOUT, () -> cluster.exitCode(node)));
             assertEquals(List.of(node), cluster.deadNodes());
+            other.until(anyRestart, "/state", "running");
             cluster.startNode(node);
         }
+        other.until(anyRestart, "/state", "done");
         assertEquals(
                 List.of("done", "done"),
                 api.until(RESTART, "/state", "done").path("nodes").findValuesAsText("state"));

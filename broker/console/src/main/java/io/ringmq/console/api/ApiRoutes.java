@@ -152,9 +152,9 @@ final class ApiRoutes {
         get(
                 "actions/rolling-restart",
                 "Follow a rolling restart",
-                "",
+                "anyNode?:boolean",
                 PROGRESS,
-                (client, params) -> restarts.progress());
+                rings::restartProgress);
         add(
                 new ApiOperation("DELETE", "actions/rolling-restart", "Cancel a rolling restart", "", PROGRESS),
                 Effect.OPERATE,

@@ -245,6 +245,7 @@ final class CatalogEndpoints {
                 Comparator.comparingInt(ring -> ring.getValue().total()));
     }
 
+    /** Throws if a group does not exist, or if the client lacks the right Get on it. */
     static void requireGroup(RequestScopedClient client, String group) {
         var _ = consumers(client, new GroupQuery(group, 0, 0));
     }
@@ -286,7 +287,8 @@ final class CatalogEndpoints {
         Map<String, OffsetResets> rings =
                 client.queryLeaders(RecordJson.request(RequestCode.PREVIEW_RESET, query), OffsetResets.class);
         if (rings.isEmpty()) {
-            requireGroup(client, query.consumerGroup());
+            client.requireComplete();
+            requireGroup(client.asNode(), query.consumerGroup());
         }
         List<OffsetReset> moves = client.requireFound(rings, "topic", query.topic()).values().stream()
                 .flatMap(ring -> ring.queues().stream())

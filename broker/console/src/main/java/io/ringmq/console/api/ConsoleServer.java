@@ -76,7 +76,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private final ThreadPoolExecutor senders = pool("console-send", SENDERS, MAX_WAITING_SENDS);
     private final WatchDispatcher watchers = new WatchDispatcher(ConsoleServer::busy, daemonThreads("console-watch"));
 
-    private final Preconditions preconditions = new Preconditions();
+    private final Preconditions preconditions = new Preconditions(new ChangeLocks(MAX_WAIT_MS));
 
     private record Envelope(
             @Nullable Object data,
@@ -132,6 +132,11 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
                 failures.info("the console is busy or closed, and skips a chart sample");
             }
         }
+    }
+
+    /** Returns the progress of this node's last rolling restart, for the consoles of other nodes, or null. */
+    public @Nullable String restartReport() {
+        return restarts.report();
     }
 
     private void sample(long dueMs) {
@@ -287,10 +292,12 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     private HttpResponse call(
             HttpRequest request, Route route, Principal account, Parameters params, Consumer<@Nullable Object> done) {
         RequestScopedClient client = authorizedClient(route, account, params);
-        Object data = preconditions.<@Nullable Object>run(
-                params,
-                (path, query) -> read(account, path, query),
-                () -> route.endpoint().invoke(client, params));
+        Object data = route.effect() == Effect.CHANGE
+                ? preconditions.<@Nullable Object>run(
+                        params,
+                        (path, query) -> read(account, path, query),
+                        () -> route.endpoint().invoke(client, params))
+                : route.endpoint().invoke(client, params);
         done.accept(data);
         if (data instanceof HttpResponse file) {
             return file;
@@ -314,7 +321,7 @@ public final class ConsoleServer implements HttpHandler, AutoCloseable {
     }
 
     private RequestScopedClient authorizedClient(Route route, Principal account, Parameters params) {
-        RequestScopedClient client = new RequestScopedClient(cluster, account::onBehalf);
+        RequestScopedClient client = new RequestScopedClient(cluster, account.user(), account::onBehalf);
         route.authorize(
                 account, params, () -> cluster.localNode().rings().keySet().containsAll(client.ringNames()));
         return client;

@@ -3,6 +3,7 @@ package io.ringmq.console.api;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.Phrase;
+import io.ringmq.server.inspect.QueryResults.WaitingDetail;
 import io.ringmq.server.inspect.RecordJson;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -13,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +37,18 @@ final class Preconditions {
             "ring/backlogs",
             "reset-preview",
             "table",
+            "timer",
+            "losses",
             "user",
             "quotas",
             "settings");
 
     private static final int MAX_VERSIONS = 4;
 
-    /** The versions of the changes that are running, which the number of worker threads bounds. */
-    private final Set<String> inUse = ConcurrentHashMap.newKeySet();
+    /** The parameters that name what an action changes. */
+    private static final List<String> SUBJECTS = List.of("name", "topic", "group", "user", "key");
+
+    private final ChangeLocks locks;
 
     private record Version(
             @JsonProperty(required = true) String path,
@@ -53,6 +58,10 @@ final class Preconditions {
             Objects.requireNonNull(path);
             query = Map.copyOf(query);
         }
+    }
+
+    Preconditions(ChangeLocks locks) {
+        this.locks = locks;
     }
 
     /** Returns the version of a response, or null if the read has none. */
@@ -70,6 +79,7 @@ final class Preconditions {
             case CatalogEndpoints.TopicDetails details ->
                 String.valueOf(details.topic().messages());
             case CatalogEndpoints.ResetResult reset -> reset.again() + " " + reset.skipped();
+            case WaitingDetail detail -> detail.waiting().position();
             case QuotaEndpoints.RingQuota quota -> quota.limits();
             case ResultPage<?> page ->
                 page.items().stream().map(Preconditions::decisive).toList();
@@ -88,8 +98,8 @@ final class Preconditions {
     }
 
     /**
-     * Runs a change if the versions in its parameters are current. Of concurrent changes on this node that carry the same
-     * version, only the first runs.
+     * Runs a change if the versions in its parameters are current. From the check to the end of such a change, this node
+     * makes no other change of the same object.
      *
      * @param read repeats the read of a path with a query, as the caller
      */
@@ -100,20 +110,26 @@ final class Preconditions {
             throw ApiException.badParameter(PARAMETER, "has more than " + MAX_VERSIONS + " versions");
         }
         List<Version> versions = texts.stream().map(Preconditions::parse).toList();
-        List<String> claimed = texts.stream().filter(inUse::add).toList();
-        try {
-            if (claimed.size() < texts.size() || !versions.stream().allMatch(version -> isCurrent(version, read))) {
+        Set<String> subjects =
+                SUBJECTS.stream().filter(params::has).map(params::text).collect(Collectors.toSet());
+        return locks.run(subjects, !versions.isEmpty(), () -> {
+            if (!versions.stream().allMatch(version -> isCurrent(version, read))) {
                 throw new ApiException(409, Phrase.CHANGED.with());
             }
             return change.get();
-        } finally {
-            claimed.forEach(inUse::remove);
-        }
+        });
     }
 
     private static boolean isCurrent(Version version, BiFunction<String, Map<String, String>, @Nullable Object> read) {
-        Object data = read.apply(version.path, version.query);
-        return data != null && digest(decisive(data)).equals(version.digest);
+        try {
+            Object data = read.apply(version.path, version.query);
+            return data != null && digest(decisive(data)).equals(version.digest);
+        } catch (ApiException e) {
+            if (e.status() == 404) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private static Version parse(String text) {

@@ -1,5 +1,6 @@
 package io.ringmq.console.api;
 
+import io.ringmq.console.cluster.ApiException;
 import io.ringmq.console.cluster.RequestScopedClient;
 import io.ringmq.remoting.body.QuotaBody;
 import io.ringmq.remoting.cluster.QuotaRules;
@@ -12,11 +13,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The endpoints for quotas, which each ring stores and enforces separately. */
 final class QuotaEndpoints {
     private static final int MAX_OFFSET = 50_000;
+
+    /** The field of a refusal that is about the rates together. */
+    private static final String LIMITS = "limits";
 
     private QuotaEndpoints() {}
 
@@ -59,13 +64,27 @@ final class QuotaEndpoints {
                 limits.put(rate, params.converted(rate.field(), text -> Limits.quota(text, rate.isBytes())));
             }
         }
-        Kind kind = params.converted("kind", Kind::of);
-        return apply(client, params, params.converted("name", name -> new QuotaRules.Change(kind, name, limits)));
+        return apply(client, params, change(deletion(params), limits));
+    }
+
+    /** Checks the limits apart from the name, so that a refusal does not blame that. */
+    private static QuotaRules.Change change(QuotaRules.Change owner, Map<Rate, Long> limits) {
+        try {
+            return new QuotaRules.Change(owner.kind(), owner.name(), limits);
+        } catch (IllegalArgumentException e) {
+            String rates = Stream.of(Rate.values()).map(Rate::field).collect(Collectors.joining(", "));
+            throw ApiException.badParameter(rates, String.valueOf(e.getMessage()))
+                    .about(LIMITS);
+        }
     }
 
     static ClusterChange delete(RequestScopedClient client, Parameters params) {
+        return apply(client, params, deletion(params));
+    }
+
+    private static QuotaRules.Change deletion(Parameters params) {
         Kind kind = params.converted("kind", Kind::of);
-        return apply(client, params, params.converted("name", name -> QuotaRules.Change.deletion(kind, name)));
+        return params.converted("name", name -> QuotaRules.Change.deletion(kind, name));
     }
 
     /** Applies a change in the rings that have the quota's owner. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints that operate on rings. Each checks a fresh cluster status by the same rules as ringmq admin, and none can
@@ -92,11 +93,11 @@ final class RingActions {
 
     Outcome restart(RequestScopedClient client, Parameters params) {
         int settleSeconds = params.seconds("settleSeconds", MAX_SETTLE_SECONDS, SETTLE_SECONDS);
+        Topology topology = client.topologyWithReplicas(0);
         if (restarts.isRunning()) {
             return blockedOutcome(params, Phrase.RESTART_RUNNING.with());
         }
         AdminClient admin = cluster.admin();
-        Topology topology = client.topologyWithReplicas(0);
         Set<Node> chosen = new HashSet<>();
         Set<Text> obstacles = new LinkedHashSet<>();
         for (String name : params.has("nodes") ? params.texts("nodes") : topology.members()) {
@@ -116,7 +117,7 @@ final class RingActions {
                 .toList();
         order.forEach(node -> DowntimeChecks.restartBlockers(topology.rings(), node)
                 .forEach(reason -> obstacles.add(Phrase.UNSAFE.with(arg("detail", reason)))));
-        // Another operator is at work, perhaps with a rolling restart started from another node.
+        // Another operator is at work, perhaps with a rolling restart from the command line.
         Node.of(topology.rings()).stream()
                 .filter(Node::maintenance)
                 .forEach(node -> obstacles.add(Phrase.IN_MAINTENANCE.with(arg("node", node.id()))));
@@ -125,6 +126,14 @@ final class RingActions {
                 restartEffects(admin, order),
                 List.copyOf(obstacles),
                 () -> restarts.begin(order, settleSeconds));
+    }
+
+    RollingRestartRunner.@Nullable Progress restartProgress(RequestScopedClient client, Parameters params) {
+        if (!params.flag("anyNode")) {
+            return restarts.progress();
+        }
+        var _ = client.topology();
+        return restarts.latestInCluster();
     }
 
     private List<Text> restartEffects(AdminClient admin, List<Node> order) {

@@ -15,9 +15,11 @@ import io.ringmq.server.inspect.RecordJson;
 import io.ringmq.server.text.Text;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +70,14 @@ final class RollingRestartRunner implements AutoCloseable {
         DONE
     }
 
-    record Progress(State state, long startedAt, @Nullable Text error, List<NodeStep> nodes, List<LogLine> log) {}
+    /** The progress of a restart. Only its {@code coordinator}, the node that runs it, has the log and can cancel it. */
+    record Progress(
+            String coordinator,
+            State state,
+            long startedAt,
+            @Nullable Text error,
+            List<NodeStep> nodes,
+            List<LogLine> log) {}
 
     record NodeStep(String node, Step state) {}
 
@@ -83,22 +93,61 @@ final class RollingRestartRunner implements AutoCloseable {
         this.file = file;
     }
 
-    synchronized boolean isRunning() {
-        return state == State.RUNNING;
+    /** Returns whether this node or another one is running a restart. */
+    boolean isRunning() {
+        Progress latest = latestInCluster();
+        return latest != null && latest.state == State.RUNNING;
     }
 
-    /** Returns the progress of the current or last restart, or null if there has been none. */
+    /** Returns the progress of this node's current or last restart, or null if there has been none. */
     synchronized @Nullable Progress progress() {
+        return progress(List.copyOf(log));
+    }
+
+    /** Returns the progress as this node reports it to the others with its status, or null. */
+    @Nullable
+    String report() {
+        Progress progress = progress(List.of());
+        return progress == null ? null : new String(RecordJson.encode(progress), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the running or else the last restart of any node, as of the last refresh of the topology, or null. */
+    @Nullable
+    Progress latestInCluster() {
+        Stream<Progress> others = cluster.restartReports().stream()
+                .flatMap(RollingRestartRunner::parse)
+                .filter(other -> !nodeId().equals(other.coordinator));
+        return Stream.concat(Stream.ofNullable(progress()), others)
+                .max(Comparator.comparing((Progress each) -> each.state == State.RUNNING)
+                        .thenComparingLong(Progress::startedAt))
+                .orElse(null);
+    }
+
+    private static Stream<Progress> parse(String report) {
+        try {
+            return Stream.of(RecordJson.decode(StandardCharsets.UTF_8.encode(report), Progress.class));
+        } catch (IllegalArgumentException e) {
+            LOG.debug("a node reports its rolling restart in the form of another release", e);
+            return Stream.empty();
+        }
+    }
+
+    private String nodeId() {
+        return cluster.localNode().nodeId();
+    }
+
+    private synchronized @Nullable Progress progress(List<LogLine> lines) {
         return state == null
                 ? null
                 : new Progress(
+                        nodeId(),
                         state,
                         startedAt,
                         error,
                         steps.entrySet().stream()
                                 .map(step -> new NodeStep(step.getKey(), step.getValue()))
                                 .toList(),
-                        List.copyOf(log));
+                        lines);
     }
 
     /**
@@ -113,7 +162,8 @@ final class RollingRestartRunner implements AutoCloseable {
         List<NodeStep> pending = order.stream()
                 .map(node -> new NodeStep(node.id(), Step.PENDING))
                 .toList();
-        start(new Progress(State.RUNNING, cluster.nowMs(), null, pending, List.of()), settleSeconds, rolling -> {
+        Progress first = new Progress(nodeId(), State.RUNNING, cluster.nowMs(), null, pending, List.of());
+        start(first, settleSeconds, rolling -> {
             for (Node node : order) {
                 setStep(node, Step.DRAINING);
                 rolling.restart(node);
@@ -173,7 +223,7 @@ final class RollingRestartRunner implements AutoCloseable {
     private void restart(Node node) {
         AdminClient admin = cluster.admin();
         boolean supervised = admin.isSupervised(node.clientAddress());
-        if (node.id().equals(cluster.localNode().nodeId())) {
+        if (node.id().equals(nodeId())) {
             save(node);
         }
         setStep(node, supervised ? Step.RESTARTING : Step.AWAITING_OPERATOR);

@@ -34,8 +34,11 @@ final class SendEndpoint {
     private final ClusterView cluster;
     private final UniqueMessageIds ids;
 
-    /** The latest requests that have an id, by the digest of their bodies. Each takes about 300 bytes. */
-    private final SequencedMap<String, Request> recent = new LinkedHashMap<>();
+    /** The latest requests that have an id. Each takes about 300 bytes and the name of its user. */
+    private final SequencedMap<RequestKey, Request> recent = new LinkedHashMap<>();
+
+    /** A request's user and the digest of its body. Users choose their ids independently of each other. */
+    private record RequestKey(@Nullable String user, String digest) {}
 
     /** A request that may be repeated. Its repetitions have the same message id, by which a topic can deduplicate them. */
     private final class Request {
@@ -80,13 +83,15 @@ final class SendEndpoint {
         ids = cluster.messageIds();
     }
 
-    /** Sends a message, unless this node has recently stored it for the same request with the same {@code requestId}. */
+    /** Sends a message, unless this node has recently stored it for the same user, request and {@code requestId}. */
     Sent send(RequestScopedClient client, Parameters params) {
-        return (params.has("requestId") ? remembered(params.digest()) : new Request()).send(client, params);
+        Request request =
+                params.has("requestId") ? remembered(new RequestKey(client.user(), params.digest())) : new Request();
+        return request.send(client, params);
     }
 
-    private synchronized Request remembered(String digest) {
-        Request request = recent.computeIfAbsent(digest, any -> new Request());
+    private synchronized Request remembered(RequestKey key) {
+        Request request = recent.computeIfAbsent(key, any -> new Request());
         if (recent.size() > MAX_RECENT_REQUESTS) {
             recent.pollFirstEntry();
         }

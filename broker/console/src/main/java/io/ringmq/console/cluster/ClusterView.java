@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -44,6 +45,9 @@ public final class ClusterView {
     /** A ring that neither responds nor is registered for this long is considered removed. */
     private static final long RING_EXPIRY_MS = 3_600_000;
 
+    /** The report of a node that is silent is kept this long, because a rolling restart ends with that of its own node. */
+    private static final long RESTART_EXPIRY_MS = 600_000;
+
     private static final int MAX_IDENTITIES = 10_000;
     private static final String NO_KEY =
             "the node that serves the console has no adminKeyFile, which it needs to query the replicas";
@@ -53,6 +57,7 @@ public final class ClusterView {
     private final Time time;
     private final RandomGenerator random;
     private final Map<String, Long> ringsSeenMs = new HashMap<>();
+    private final Map<String, RestartReport> restartsByAddress = new ConcurrentHashMap<>();
 
     private volatile CachedTopology last;
 
@@ -74,6 +79,8 @@ public final class ClusterView {
     public record Time(Clock clock, LongSupplier uptimeMs) {}
 
     private record CachedTopology(Topology topology, long atMs) {}
+
+    private record RestartReport(String text, long atMs) {}
 
     public ClusterView(LocalNode localNode, ClusterTransport transport, Time time, RandomGenerator random) {
         this.localNode = localNode;
@@ -128,6 +135,23 @@ public final class ClusterView {
         long sinceMs = uptimeMs() - maxAgeMs;
         CachedTopology cached = last;
         return cached.atMs() > sinceMs ? cached.topology() : refreshIfOlderThan(sinceMs);
+    }
+
+    /** Returns what the consoles of all nodes had reported about their rolling restarts when the topology was refreshed. */
+    public List<String> restartReports() {
+        return restartsByAddress.values().stream()
+                .map(RestartReport::text)
+                .distinct()
+                .toList();
+    }
+
+    private void noteRestarts(Replies statuses) {
+        long nowMs = uptimeMs();
+        restartsByAddress.values().removeIf(report -> nowMs - report.atMs > RESTART_EXPIRY_MS);
+        statuses.all().stream().filter(Reply::succeeded).forEach(reply -> {
+            String text = reply.fields().get(ReplicaStatusBody.RESTART_FIELD);
+            restartsByAddress.compute(reply.address(), (_, _) -> text == null ? null : new RestartReport(text, nowMs));
+        });
     }
 
     private synchronized Topology refreshIfOlderThan(long sinceMs) {
@@ -207,6 +231,7 @@ public final class ClusterView {
         }
         Replies replies = new Rings(client.signedBy(key.signer(time.clock(), random)), rings)
                 .replicas(Command.request(RequestCode.GET_REPLICA_STATUS, Map.of()));
+        noteRestarts(replies);
         Set<String> retired = replies.all().stream()
                 .filter(reply -> RingStage.of(reply.fields()) == RingStage.RETIRED)
                 .map(Reply::ring)

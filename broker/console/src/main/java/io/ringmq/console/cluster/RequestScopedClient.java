@@ -45,15 +45,26 @@ public final class RequestScopedClient {
 
     private final ClusterView cluster;
     private final ClusterClient client;
+    private final @Nullable String user;
     private final Set<Text> missing = new LinkedHashSet<>();
     private final Set<String> missingRings = new HashSet<>();
     private @Nullable Topology topology;
 
     public RequestScopedClient(ClusterView cluster, UnaryOperator<Command> asUser) {
+        this(cluster, null, asUser);
+    }
+
+    public RequestScopedClient(ClusterView cluster, @Nullable String user, UnaryOperator<Command> asUser) {
         this.cluster = cluster;
+        this.user = user;
         client = cluster.client()
                 .signedBy((address, request) -> asUser.apply(request))
                 .withTimeout(TIMEOUT_MS);
+    }
+
+    /** Returns the name of the user, or null for this node and in a cluster without users. */
+    public @Nullable String user() {
+        return user;
     }
 
     /**

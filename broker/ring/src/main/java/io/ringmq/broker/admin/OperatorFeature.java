@@ -109,7 +109,7 @@ public final class OperatorFeature implements Feature {
                                 runtime.random().nextLong()));
         table.on(
                 RequestCode.GET_REPLICA_STATUS,
-                new ReplicaStatusHandler(ring, admin.node(), backup, archive, retention),
+                new ReplicaStatusHandler(ring, admin, backup, archive, retention),
                 guard::guarding);
         table.on(RequestCode.TRANSFER_LEADER, new TransferLeaderHandler(group, forwarder), guard::guarding);
         table.on(RequestCode.CHANGE_MEMBERS, new ChangeMembersHandler(group, forwarder), guard::guarding);

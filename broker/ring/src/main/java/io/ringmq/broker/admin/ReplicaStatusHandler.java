@@ -35,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** GET_REPLICA_STATUS (9101): returns this replica's view of itself and its ring. Every replica responds for itself. */
@@ -42,6 +43,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
     private final RingIdentity identity;
     private final RaftGroup group;
     private final AdminNode node;
+    private final Supplier<@Nullable String> restartReport;
     private final Clock clock;
     private final SharedState view;
     private final BackupFeature backup;
@@ -50,7 +52,7 @@ public final class ReplicaStatusHandler implements RequestHandler {
 
     ReplicaStatusHandler(
             RingServices ring,
-            AdminNode node,
+            AdminAccess admin,
             BackupFeature backup,
             ArchiveFeature archive,
             RetentionFeature retention) {
@@ -59,7 +61,8 @@ public final class ReplicaStatusHandler implements RequestHandler {
         group = ring.group();
         clock = ring.runtime().clock();
         view = ring.view();
-        this.node = node;
+        node = admin.node();
+        restartReport = admin.restartReport();
         this.backup = backup;
         this.archive = archive;
     }
@@ -100,6 +103,10 @@ public final class ReplicaStatusHandler implements RequestHandler {
                         retention.problem()));
         Command response = Roster.of(view.changedSettings())
                 .into(request.reply(ResponseCode.SUCCESS, null).withBody(body.encode()));
+        String restart = restartReport.get();
+        if (restart != null) {
+            response = response.withField(ReplicaStatusBody.RESTART_FIELD, restart);
+        }
         responder.reply(
                 Retirement.isRetired(group, view)
                         ? response.withField(RingStage.KEY, RingStage.RETIRED.toString())
