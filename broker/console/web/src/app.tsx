@@ -26,6 +26,7 @@ import type { ComponentChildren as Children, ComponentType } from "preact";
 import { useCallback, useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { SESSION_ENDED, send } from "./api/client";
 import {
+  CHANGED,
   EVERY_MS,
   ONCE,
   PausedContext,
@@ -39,6 +40,7 @@ import type { Offers, Session } from "./api/types";
 import { DialogProvider } from "./components/dialog";
 import { useLateFailures } from "./components/late-failures";
 import { Badge, Heading, Loaded, Notice, Problem } from "./components/layout";
+import { hasDraft, keepDraft } from "./fields";
 import { type Phrase, t } from "./i18n/text";
 import { DeadLettersOfGroup, DeadLettersPage, deadLetterGroup } from "./pages/dead-letters";
 import { DoctorPage } from "./pages/doctor";
@@ -94,6 +96,7 @@ const SECTIONS: Section[] = [
     Icon: GitCommitHorizontal,
     Index: TransactionsPage,
     Details: TransactionPage,
+    subject: "topic",
   },
   { path: "users", title: "Users", Icon: KeyRound, Index: UsersPage, Details: UsersPage, needs: "GET users" },
   { path: "quotas", title: "Quotas", Icon: Funnel, Index: QuotasPage, needs: "GET quotas" },
@@ -106,14 +109,15 @@ export function App() {
   const [loggingIn, setLoggingIn] = useState(false);
   const [ended, setEnded] = useState(false);
   const failures = useLateFailures(session);
-  const loggedIn = session?.loggedIn ?? false;
+  const { loggedIn = false, user = null } = session ?? {};
   /** Takes a session that has changed without the user's doing. */
   const follow = useCallback(
     (next: Session | null) => {
       if (loggedIn !== Boolean(next?.loggedIn)) setEnded(loggedIn);
+      if (loggedIn && !next?.loggedIn) keepDraft(user);
       setSession(next);
     },
-    [loggedIn],
+    [loggedIn, user],
   );
   useLayoutEffect(() => {
     const forget = () => follow(null);
@@ -127,7 +131,8 @@ export function App() {
   }
   const notice = ended && !loggedIn && (
     <Notice tone="warn" role="status">
-      {t("Your session has ended. Log in again.")}
+      {t("Your session has ended. Log in again.")}{" "}
+      {hasDraft() && t("What you had typed returns when you open its dialog again.")}
     </Notice>
   );
   const tools = <PreferenceButtons {...preferences} />;
@@ -194,7 +199,15 @@ function SessionButton({ onLogIn, onSession }: { onLogIn: () => void; onSession:
 /** Asks the node, again and again, who the user is and what that user may do with the subject of the page. */
 function useOffers(section: Section | undefined, name: string | undefined, paused: boolean) {
   const subject = section?.subject && { [section.subject]: name, ...deadLetterGroup(name) };
-  return useApi<Offers>("session/routes", subject ?? {}, paused ? ONCE : EVERY_MS.lists);
+  const offers = useApi<Offers>("session/routes", subject ?? {}, paused ? ONCE : EVERY_MS.lists);
+  const routes = offers.loading ? undefined : offers.response?.data.routes.join();
+  const before = useRef(routes);
+  useLayoutEffect(() => {
+    // The views that were refused have stopped asking.
+    if (routes && before.current && routes !== before.current) dispatchEvent(new Event(CHANGED));
+    before.current = routes;
+  }, [routes]);
+  return offers;
 }
 
 interface ShellProps {
@@ -222,7 +235,7 @@ function Shell({ notices, onSession, children }: ShellProps) {
   }, [page]);
   usePlace(location.hash);
   const section = SECTIONS.find((each) => each.path === (path[0] ?? ""));
-  const offers = useOffers(section, path[1], paused);
+  const offers = useOffers(section, path[1] ?? route.query.topic, paused);
   const { session: latest = session, routes = [] } = offers.response?.data ?? {};
   useLayoutEffect(() => {
     if (JSON.stringify(latest) !== JSON.stringify(session)) onSession(latest);
@@ -274,7 +287,7 @@ function Shell({ notices, onSession, children }: ShellProps) {
           </Notice>
         )}
         <PausedContext.Provider value={paused}>
-          <RoutesContext.Provider value={offers.loading ? [] : routes}>
+          <RoutesContext.Provider value={offers.loading ? null : routes}>
             <Content key={page} section={section} path={path} />
           </RoutesContext.Provider>
         </PausedContext.Provider>

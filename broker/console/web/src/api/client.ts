@@ -32,6 +32,10 @@ export class ApiError extends Error {
 export const hasStatus = (error: unknown, ...statuses: number[]) =>
   error instanceof ApiError && statuses.includes(error.status ?? 0);
 
+/** Returns whether a request is refused until somebody changes the user's rights. */
+export const lacksRight = (error: unknown) =>
+  error instanceof ApiError && /^(lacks-right|(needs|only)-super-user)$/.test(error.reason?.args.reason ?? "");
+
 export const endsSession = (error: unknown) =>
   error instanceof ApiError && ["login-required", "unknown-proxy-user"].includes(error.reason?.code ?? "");
 

@@ -2,7 +2,7 @@ import { createContext } from "preact";
 import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../i18n/text";
 import type { Query } from "../route";
-import { ApiError, EXPLANATION_TIMEOUT_MS, endsSession, explain, get, url } from "./client";
+import { ApiError, EXPLANATION_TIMEOUT_MS, endsSession, explain, get, lacksRight, url } from "./client";
 import type { ApiResponse, Session } from "./types";
 
 export const EVERY_MS = { rings: 500, statistics: 1_000, lists: 3_000, surveys: 5_000, verdicts: 15_000 } as const;
@@ -12,11 +12,12 @@ export const ONCE = 0;
 /** In place of an interval: keeps the first response, whatever happens. */
 export const FROZEN = -1;
 
-/** The routes that the user may use on the subject of the page, such as `POST send`. */
-export const RoutesContext = createContext<string[]>([]);
+/** The routes that the user may use on the subject of the page, such as `POST send`; null while they load. */
+export const RoutesContext = createContext<string[] | null>(null);
 
-/** Returns whether the user may post an action on the subject of the page. */
-export const useMay = (action: string) => useContext(RoutesContext).includes(`POST ${action}`);
+/** Returns whether the user may use a route on the subject of the page, or undefined until that is known. */
+export const useMay = (route: string, method = "POST") =>
+  useContext(RoutesContext)?.includes(`${method} ${route.replace(/^actions\//, "")}`);
 
 export const SessionContext = createContext<Session | null>(null);
 
@@ -45,7 +46,7 @@ export const isOutage = (error: unknown) => error instanceof ApiError && (error.
 
 /**
  * Loads now, and again `everyMs` after each response, so a view never has two requests in flight. A hidden tab sends no
- * requests.
+ * requests, and one for which the user lacks a right is not repeated until something changes.
  */
 export function useResource<T>(load: Load<T>, everyMs: number): Resource<T> {
   const [state, setState] = useState<{ of?: Load<T>; response?: ApiResponse<T>; error?: unknown }>({});
@@ -77,7 +78,7 @@ export function useResource<T>(load: Load<T>, everyMs: number): Resource<T> {
         response: last.of === load && isOutage(result.error) ? last.response : undefined,
         ...result,
       }));
-      schedule();
+      if (!lacksRight(result.error)) schedule();
     }
     ask();
     if (pauseMs !== FROZEN) addEventListener(CHANGED, reload);
@@ -95,6 +96,18 @@ export function useApi<T>(path: string, query: Query, everyMs: number, timeoutMs
     useCallback((signal) => get<T>(target, signal, timeoutMs), [target, timeoutMs]),
     everyMs,
   );
+}
+
+/** Like {@link useApi}, for a part of a page that is hidden if it is forbidden. The node is not asked then. */
+export function useOffered<T>(path: string, query: Query, everyMs: number, timeoutMs?: number): Resource<T> {
+  const target = url(path, query);
+  const offered = useMay(path, "GET");
+  const load = useCallback<Load<T>>(
+    (signal) => (offered ? get<T>(target, signal, timeoutMs) : new Promise(() => {})),
+    [offered, target, timeoutMs],
+  );
+  const resource = useResource(load, everyMs);
+  return offered === false ? { error: new ApiError("GET", 403, null), loading: false } : resource;
 }
 
 export const useExplanation = <T>(path: string, query: Query, everyMs: number) =>

@@ -106,6 +106,7 @@ export type Election = { term: Int64; at: Time; leader: string; cause: string | 
 export type Outcome = { done: boolean; effects: Text[]; obstacles: Text[] };
 
 export type Restart = {
+  coordinator: string;
   state: "running" | "done" | "failed" | "cancelled";
   startedAt: Time;
   error: Text | null;
@@ -195,6 +196,8 @@ export type Message = {
   storedAt: Time;
   retries: number;
   handled: boolean | null;
+  /** Whether a handled dead letter was resent or dismissed, if its ring remembers. */
+  resent: boolean | null;
   properties: Record<string, string>;
   body: { bytes: number; truncated: boolean; compressed: boolean; base64: string; text: string | null };
 };

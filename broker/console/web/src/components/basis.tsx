@@ -1,16 +1,17 @@
-import { type ComponentChildren as Children, createContext, Fragment } from "preact";
-import { useCallback, useContext, useLayoutEffect, useState } from "preact/hooks";
-import { ApiError, get, send, url } from "../api/client";
+import { type ComponentChildren as Children, createContext } from "preact";
+import { useCallback, useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ApiError, get, hasStatus, send, url } from "../api/client";
 import { CHANGED, EVERY_MS, FROZEN, isOutage, type Resource, useResource } from "../api/hooks";
 import type { ApiResponse } from "../api/types";
-import { isOutdated } from "../i18n/text";
+import { isOutdated, t } from "../i18n/text";
 import type { Query } from "../route";
-import { Loaded } from "./layout";
+import { Loaded, Notice, Problem } from "./layout";
 
 /** A response that a dialog shows. It has no version while it loads, or if the user may not read it. */
 interface Read {
   version?: string;
-  loading: boolean;
+  /** Whether the change must not be made: the response is still to come, or its subject does not exist. */
+  blocks: boolean;
   /** Whether it counts messages, and so never rests under traffic. */
   counts: boolean;
 }
@@ -59,9 +60,9 @@ export function useBasis<T>(path: string, query: Query, counts = false): Resourc
     const timer = failed ? setTimeout(() => setRetries((n) => n + 1), EVERY_MS.lists) : undefined;
     return () => clearTimeout(timer);
   }, [failed]);
-  const loading = read.loading || failed;
+  const blocks = read.loading || failed || hasStatus(read.error, 404);
   const version = read.response?.version;
-  useLayoutEffect(() => register({ version, loading, counts }), [register, version, loading, counts]);
+  useLayoutEffect(() => register({ version, blocks, counts }), [register, version, blocks, counts]);
   return read;
 }
 
@@ -69,23 +70,41 @@ interface BasisProps<T> {
   path: string;
   query: Query;
   counts?: boolean;
-  /** What is shown below the reason if there is no response. */
+  /** What is shown below the reason if there is no content. */
   fallback?: Children;
+  /** Returns the content, or undefined if the response lacks the dialog's subject. */
   children: (data: T, response: ApiResponse<T>) => Children;
 }
 
-/** Shows something that the dialog's change depends on. If that turns out to have changed, its fields start anew. */
+/**
+ * Shows something that the dialog's change depends on. The content stays mounted when it is read again, even if that fails, so
+ * its fields keep what the user has typed, and the others take the new values.
+ */
 export function Basis<T>({ path, query, counts, fallback, children }: BasisProps<T>) {
   const read = useBasis<T>(path, query, counts);
-  const { response } = read;
+  const target = url(path, query);
+  const last = useRef<{ target: string; response: ApiResponse<T> }>(undefined);
+  if (read.response && !read.loading) last.current = { target, response: read.response };
+  const response = read.response ?? (last.current?.target === target ? last.current.response : undefined);
+  const content = response && children(response.data, response);
   return (
     <>
-      <Loaded from={read}>
-        {(data, at) => <Fragment key={response?.version ?? at}>{response && children(data, response)}</Fragment>}
-      </Loaded>
-      {!response && fallback}
+      <Loaded from={{ ...read, response }}>{() => content ?? <Gone />}</Loaded>
+      {content == null && fallback}
     </>
   );
+}
+
+const Gone = () => (
+  <Notice tone="warn" role="alert">
+    {t("This has been removed meanwhile, so there is nothing to do.")}
+  </Notice>
+);
+
+/** Lets the dialog's change depend on a response that it does not show. It says why there is none, unless it is forbidden. */
+export function Existing({ path, query }: { path: string; query: Query }) {
+  const { error } = useBasis(path, query);
+  return error && !hasStatus(error, 403) ? <Problem error={error} /> : null;
 }
 
 /**

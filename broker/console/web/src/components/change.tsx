@@ -1,15 +1,16 @@
 import type { ComponentChildren as Children } from "preact";
-import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useState } from "preact/hooks";
 import type { Change } from "../api/action-types";
 import { ApiError } from "../api/client";
-import { EVERY_MS, useAction, useApi, useMay } from "../api/hooks";
+import { EVERY_MS, useAction, useMay, useOffered } from "../api/hooks";
+import { overtaken } from "../fields";
 import { type Phrase, say, t } from "../i18n/text";
 import { changeQuery, currentRoute, pageId, type Query } from "../route";
 import { edited, type Values } from "../typed";
 import { Basis, useBases, usePost } from "./basis";
-import { Input } from "./controls";
+import { Input, useForm } from "./controls";
 import { Buttons, Dialog, useDialog } from "./dialog";
-import { Card, Loaded, Notice, Problem } from "./layout";
+import { Card, Facts, Loaded, Notice, Problem } from "./layout";
 import { type Column, column, Table } from "./table";
 
 interface ActionProps {
@@ -95,6 +96,7 @@ interface TextAreaProps {
   rows: number;
   required?: boolean;
   defaultValue?: string;
+  onInput?: () => void;
 }
 
 export function TextArea({ label, ...attributes }: TextAreaProps) {
@@ -108,7 +110,7 @@ export function TextArea({ label, ...attributes }: TextAreaProps) {
 }
 
 /** The result of an action. One that goes to a single ring, or fails as a whole, lists none. */
-type Result = Partial<Change>;
+type Result = Partial<Change> & { repeated?: boolean };
 
 const isDone = (result?: Result) => result !== undefined && result.done !== false;
 
@@ -118,6 +120,12 @@ export const ringErrors = ({ rings = [] }: Result) =>
 /** Shows which rings have applied a change, and why the others have not. */
 export function Reached({ change, done, children }: { change: Result; done: string; children?: Children }) {
   const reached = (change.rings ?? []).filter(({ error }) => !error).map(({ ring }) => ring);
+  if (change.repeated)
+    return (
+      <Notice tone="info" role="alert">
+        {t("Nothing was done, because this had been done already.")} {done}
+      </Notice>
+    );
   return (
     <Notice tone={isDone(change) ? "good" : "warn"} role="alert">
       <strong>{isDone(change) ? done : t("The action was only partly completed.")}</strong>
@@ -131,6 +139,12 @@ export function Reached({ change, done, children }: { change: Result; done: stri
 }
 
 const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Values;
+
+/** Returns an update of a state that keeps an equal value, so that it causes no rendering. */
+const ifDifferent =
+  <T,>(next: T) =>
+  (last: T) =>
+    JSON.stringify(next) === JSON.stringify(last) ? last : next;
 
 /** Goes to the next address, unless the user has already left the page. */
 function leave(page: string, next?: string) {
@@ -164,8 +178,15 @@ export function ChangeForm<T extends object = Change>(props: ChangeFormProps<T>)
   const finished = isDone(result);
   const next = finished ? result?.next : undefined;
   const [page] = useState(pageId(currentRoute()));
-  const element = useRef<HTMLFormElement>(null);
-  useLayoutEffect(() => setTyped(valuesOf(element.current as HTMLFormElement)), []);
+  const element = useForm();
+  const [replaced, setReplaced] = useState<[string, string][]>([]);
+  // Fields also change without input, when the dialog has read their values again.
+  useLayoutEffect(() => {
+    const form = element.current as HTMLFormElement;
+    if (finished) return;
+    setTyped(ifDifferent(valuesOf(form)));
+    setReplaced(ifDifferent(overtaken(form)));
+  });
   // A plain effect waits for the next paint, and never runs if the dialog is closed before then.
   useLayoutEffect(() => () => leave(page, next), [next, page]);
   async function change(form: HTMLFormElement) {
@@ -209,6 +230,14 @@ export function ChangeForm<T extends object = Change>(props: ChangeFormProps<T>)
       {running && <progress aria-label={t("In progress")} />}
       {result && <Reached change={result} done={typeof done === "string" ? done : done(result)} />}
       <Problem error={outdated ?? error} />
+      {!finished && replaced.length > 0 && (
+        <Notice tone="warn" role="status">
+          <p>{t("What you have typed is kept. It would replace these current values:")}</p>
+          <Facts
+            items={replaced.map(([label, value]) => [label, value ? <pre key={label}>{value}</pre> : t("none")])}
+          />
+        </Notice>
+      )}
       {!finished && refusals > 0 && reads.some(({ counts }) => counts) && (
         <Check name="anyway" label={t("Go ahead even if these numbers change again")} />
       )}
@@ -217,7 +246,7 @@ export function ChangeForm<T extends object = Change>(props: ChangeFormProps<T>)
           <button
             type="submit"
             class={danger || notes.length > 0 ? "primary danger" : "primary"}
-            disabled={running || unconfirmed || reads.some(({ loading }) => loading)}
+            disabled={running || unconfirmed || reads.some(({ blocks }) => blocks)}
           >
             {t(label)}
           </button>
@@ -281,7 +310,7 @@ export function ConfigCard<T extends { ring: string }>({
   name: string;
   columns: Column<T>[];
 }) {
-  const config = useApi<T[]>(path, { name }, EVERY_MS.lists);
+  const config = useOffered<T[]>(path, { name }, EVERY_MS.lists);
   return isForbidden(config.error) ? null : (
     <Card title={t("Settings")}>
       <Loaded from={config}>

@@ -1,9 +1,10 @@
 import { Download } from "lucide-preact";
 import type { ComponentChildren as Children, InputHTMLAttributes } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useContext, useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { download, url } from "../api/client";
-import { CHANGED, ONCE, useAction, useApi } from "../api/hooks";
+import { CHANGED, ONCE, SessionContext, useAction, useApi } from "../api/hooks";
 import type { Page } from "../api/types";
+import { restoreDraft } from "../fields";
 import { type Phrase, t } from "../i18n/text";
 import { changeFilter, currentRoute, filterId, type Query } from "../route";
 import { Notice, Problem } from "./layout";
@@ -28,12 +29,12 @@ interface SelectProps {
   name?: string;
   value: string;
   options: [value: string, text: string][];
-  /** Without this, `value` is only the first choice. */
+  /** Without this, `value` applies only until the user chooses. */
   onChange?: (value: string) => void;
 }
 
 export function Select({ label, name, value, options, onChange }: SelectProps) {
-  const [chosen, choose] = useState(value);
+  const [chosen, choose] = useState<string>();
   const id = useId();
   return (
     <div class="field">
@@ -41,7 +42,7 @@ export function Select({ label, name, value, options, onChange }: SelectProps) {
       <select
         id={id}
         name={name}
-        value={onChange ? value : chosen}
+        value={onChange ? value : (chosen ?? value)}
         onInput={(event) => (onChange ?? choose)(event.currentTarget.value)}
       >
         {options.map(([option, text]) => (
@@ -52,6 +53,16 @@ export function Select({ label, name, value, options, onChange }: SelectProps) {
       </select>
     </div>
   );
+}
+
+/** Returns the ref for a form, which gets back what the user had typed into it when the session ended. */
+export function useForm() {
+  const form = useRef<HTMLFormElement>(null);
+  const user = useContext(SessionContext)?.user ?? null;
+  useLayoutEffect(() => {
+    if (form.current) restoreDraft(user, form.current);
+  }, [user]);
+  return form;
 }
 
 export function Form({
@@ -67,6 +78,7 @@ export function Form({
 }) {
   return (
     <form
+      ref={useForm()}
       class={style}
       onInput={onInput}
       onSubmit={(event) => {

@@ -84,7 +84,7 @@ export function Commit({
           <button
             type="button"
             class="primary"
-            disabled={disabled || state.running || reads.some(({ loading }) => loading)}
+            disabled={disabled || state.running || reads.some(({ blocks }) => blocks)}
             onClick={({ currentTarget }) => {
               // This button is about to be removed; keep the focus in the dialog.
               (currentTarget.previousElementSibling as HTMLElement).focus();

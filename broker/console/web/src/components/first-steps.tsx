@@ -27,9 +27,13 @@ export function FirstSteps() {
           { node },
         )}
       </small>
-      <p>{t("Create a topic, send a message and read it:")}</p>
-      <pre lang="en">{[`export RINGMQ_NAMESRV=${quoted(address)}`, ...COMMANDS].join("\n")}</pre>
-      {user && <p class="muted">{t("The commands also need a user's credentials; see ringmq --help.")}</p>}
+      {(mayCreate || !user) && (
+        <>
+          <p>{t("Create a topic, send a message and read it:")}</p>
+          <pre lang="en">{[`export RINGMQ_NAMESRV=${quoted(address)}`, ...COMMANDS].join("\n")}</pre>
+          {user && <p class="muted">{t("The commands also need a user's credentials; see ringmq --help.")}</p>}
+        </>
+      )}
       {mayCreate && (
         <div class="row">
           <a class="button" href={href(["topics"], { create: "true" })}>

@@ -57,6 +57,7 @@ export const zh = {
   "It is too early to tell whether all groups keep up.": "现在判断所有消费组能否跟上还为时过早。",
   "Keep it": "保持",
   "Keep it if the topic is ordered": "若为顺序主题则保持",
+  Limits: "限额",
   "Lost messages": "丢失的消息",
   "Lost messages: {n}. The rings forget this loss, and its findings and alerts end. The messages do not come back.":
     "丢失的消息：{n} 条。复制环将删除此记录，相关的诊断和告警随之结束。这些消息不会恢复。",
@@ -74,11 +75,14 @@ export const zh = {
   "Park the message": "移入死信",
   Quotas: "配额",
   "Read by no group: {n} in {topic}": "没有消费组读取：{topic} 中 {n} 条",
+  "Redelivered at most": "最多重新投递",
   "Refused requests": "被拒绝的请求",
   seconds: "秒",
   "Send it again": "再发送一条",
   "Set a quota": "设置配额",
   "Signed in as {name}": "登录身份：{name}",
+  "The current value is too large to edit, or compressed. Saving replaces it.":
+    "当前值过大或已压缩，无法编辑。保存将替换它。",
   "The key {key} already exists.": "键 {key} 已存在。",
   "The limits of {name} are lifted in all rings.": "{name} 在所有复制环中的限额都将解除。",
   "The message at offset {offset} of {topic} {ring} / {queue} moves to the dead letters of {group}, and the messages after it are delivered before it.":
@@ -88,14 +92,18 @@ export const zh = {
     "该消息不在任何队列中：它已被撤回，或已因保留时间到期而被删除。",
   "The message is in no queue: it was rolled back or given up, or retention has deleted it.":
     "该消息不在任何队列中：它已被回滚或放弃，或已因保留时间到期而被删除。",
-  "The offsets were reset. To be redelivered: {again}. Skipped: {skipped}.":
-    "位点已重置。将重新投递 {again} 条，已跳过 {skipped} 条。",
+  "The offsets were reset. To be redelivered: at most {again}. Skipped: at most {skipped}.":
+    "位点已重置。最多重新投递 {again} 条，最多跳过 {skipped} 条。",
   "The quota was deleted.": "配额已删除。",
   "The quota was saved.": "配额已保存。",
   "The time zone is {zone}.": "时区为 {zone}。",
   "The transaction has been committed.": "该事务已提交。",
-  "These numbers include the messages that the group's filter rejects.": "这些数字包含会被消费组的过滤条件排除的消息。",
+  "The verdict, the clients and the settings need the right Get on the group.":
+    "查看诊断结论、客户端和配置需要该消费组的 Get 权限。",
+  "These numbers count all messages. A group that filters by tag or SQL gets only those that match.":
+    "这些数字按全部消息计算。按 Tag 或 SQL 过滤的消费组只会收到其中匹配的消息。",
   "This group does not exist. Create it to resend its dead letters.": "此消费组不存在。如需重发其死信，请先创建它。",
+  "This has been removed meanwhile, so there is nothing to do.": "此项已被移除，无需操作。",
   "This time is in the future, so all waiting messages are skipped.": "该时间在未来，因此所有等待中的消息都会被跳过。",
   "Unconsumed messages that a lower limit puts at risk": "降低限额后可能丢失的未消费消息",
   "Unconsumed messages that would be lost": "将会丢失的未消费消息",
@@ -359,6 +367,7 @@ export const zh = {
   "Not yet consumed": "尚未消费",
   Note: "提示",
   "Nothing needs attention.": "没有需要关注的问题。",
+  "Nothing was done, because this had been done already.": "此操作此前已经完成，本次未做任何更改。",
   "Nothing was found in the queues.": "队列中未找到任何消息。",
   "Nothing was found.": "未找到任何内容。",
   "Number of keys": "键数量",
@@ -471,10 +480,13 @@ export const zh = {
   "Size limit": "大小上限",
   "Size limit in each ring, such as 10GiB": "每个复制环中的大小上限，例如 10GiB",
   "Skip to the content": "跳至正文",
+  "Skipped at most": "最多跳过",
   "Slowest voter": "最慢的投票节点",
   "Some replicas did not respond.": "部分副本无响应。",
   "Source addresses": "来源地址",
   Started: "启动时间",
+  "Started on node {node}, whose console has the log and can stop it.":
+    "由节点 {node} 发起。请在该节点的控制台查看日志或停止重启。",
   State: "状态",
   "Stop the restart": "中止重启",
   stopped: "已停止",
@@ -627,9 +639,9 @@ export const zh = {
   "Waiting for messages…": "正在等待消息…",
   Warning: "警告",
   "What will happen": "操作影响",
+  "What you had typed returns when you open its dialog again.": "再次打开对话框时，会恢复您已输入的内容。",
+  "What you have typed is kept. It would replace these current values:": "您输入的内容已保留。保存后将替换以下当前值：",
   "What you see is from {time}.": "当前显示的是 {time} 的数据。",
-  "Will be redelivered": "将重新投递",
-  "Will be skipped": "将被跳过",
   "Write each property as name=value, and each name once.": "请将每个属性写成 name=value，且名称不能重复。",
   "Write-only": "只写",
   Written: "写入时间",

@@ -1,9 +1,9 @@
 import { useCallback, useState } from "preact/hooks";
 import type { Progress } from "../api/action-types";
 import { hasStatus, send } from "../api/client";
-import { EVERY_MS, FROZEN, useAction, useApi, useResource } from "../api/hooks";
+import { EVERY_MS, FROZEN, useAction, useMay, useOffered, useResource } from "../api/hooks";
 import type { Message, Resent } from "../api/types";
-import { useBasis, usePost } from "../components/basis";
+import { Existing, usePost } from "../components/basis";
 import { Action, Reached, ringErrors } from "../components/change";
 import { Commit } from "../components/dialog";
 import { Facts, Loaded, Notice } from "../components/layout";
@@ -28,10 +28,8 @@ function letterErrors({ results }: Pick<Resent, "results">): string[] {
 }
 
 /** A resend would create a group again that has been deleted meanwhile. */
-function SameGroup({ name }: { name: string }) {
-  useBasis("group/config", { name });
-  return null;
-}
+const SameGroup = ({ name }: { name: string }) =>
+  useMay("group/config", "GET") && <Existing path="group/config" query={{ name }} />;
 
 /** The buttons for some dead letters. `exists` is false if their group has been deleted. */
 export function LetterActions({ exists, ...chosen }: Omit<ChosenProps, "resend"> & { exists: boolean }) {
@@ -51,7 +49,7 @@ export function LetterActions({ exists, ...chosen }: Omit<ChosenProps, "resend">
 }
 
 export const useGroupExists = (name: string) =>
-  !hasStatus(useApi("group", { name, limit: 1 }, EVERY_MS.surveys).error, 404);
+  !hasStatus(useOffered("group", { name, limit: 1 }, EVERY_MS.surveys).error, 404);
 
 function HandleChosen({ group, resend, letters }: ChosenProps) {
   const post = usePost();

@@ -95,9 +95,11 @@ export function OriginalTopic({ properties: { RETRY_TOPIC: topic } }: Message) {
   );
 }
 
-export const LetterState = ({ handled }: Pick<Message, "handled">) => (
+const handledAs = (resent: Message["resent"]) => (resent === null ? "Handled" : resent ? "Resent" : "Dismissed");
+
+export const LetterState = ({ handled, resent }: Message) => (
   <span class="unbroken">
-    <Badge tone={handled ? "neutral" : "warn"}>{t(handled ? "Handled" : "Open")}</Badge>
+    <Badge tone={handled ? "neutral" : "warn"}>{t(handled ? handledAs(resent) : "Open")}</Badge>
   </span>
 );
 
@@ -140,7 +142,7 @@ function Letters({ group, exists, letters }: { group: string; exists: boolean; l
         omit={["Queue", "Offset", "Size"]}
         extra={[
           column("Original topic", (letter) => <OriginalTopic {...letter} />),
-          column("State", (letter) => <LetterState handled={letter.handled} />),
+          column("State", (letter) => <LetterState {...letter} />),
           ...(mayChange ? [figure("Select", checkbox)] : []),
         ]}
       />

@@ -1,6 +1,7 @@
 import type { GroupConfig } from "../api/action-types";
 import type { GroupRow } from "../api/types";
 import { DroppedBacklogs } from "../components/backlogs";
+import { Existing } from "../components/basis";
 import { Action, ChangeForm, Check, ConfigCard, Create, WithConfig, yesNo } from "../components/change";
 import { Input } from "../components/controls";
 import { Notice } from "../components/layout";
@@ -92,6 +93,7 @@ function DeleteGroup({ name, group }: { name: string; group?: GroupRow }) {
       confirm={name}
       danger
     >
+      <Existing path="group/config" query={{ name }} />
       <Notice tone="bad">
         {t("Every ring deletes the group with its offsets and its waiting retries. This cannot be undone.")}
       </Notice>

@@ -1,11 +1,12 @@
 import { useMemo } from "preact/hooks";
+import { EXPLANATION_TIMEOUT_MS } from "../api/client";
 import type { Explanation } from "../api/explain-types";
-import { EVERY_MS, ONCE, useApi, useExplanation } from "../api/hooks";
+import { EVERY_MS, ONCE, useApi, useOffered } from "../api/hooks";
 import type { Client, Clients, GroupDetails, GroupQueue, GroupRow, Subscription, Threads } from "../api/types";
-import { Action } from "../components/change";
+import { Action, isForbidden } from "../components/change";
 import { Buttons, useDialog } from "../components/dialog";
 import { LiveHistory } from "../components/history";
-import { Badge, Card, Empty, Facts, Heading, Loaded } from "../components/layout";
+import { Badge, Card, Empty, Facts, Heading, Loaded, Notice } from "../components/layout";
 import { Listing } from "../components/listing";
 import { column, figure, PagedTable, paging, Table } from "../components/table";
 import { count, duration, protocol, rate } from "../format";
@@ -54,7 +55,7 @@ export function GroupsPage() {
 
 export function GroupPage({ name }: { name: string }) {
   const details = useApi<GroupDetails>("group", { name, ...paging("queues") }, EVERY_MS.statistics);
-  const explanation = useExplanation<Explanation>("group/explain", { name }, EVERY_MS.verdicts);
+  const explanation = useOffered<Explanation>("group/explain", { name }, EVERY_MS.verdicts, EXPLANATION_TIMEOUT_MS);
   const topics = details.response?.data.queues.items.map((queue) => queue.topic) ?? [];
   return (
     <>
@@ -138,8 +139,12 @@ function Queues({ queues, explained }: Pick<GroupDetails, "queues"> & { explaine
 
 function ClientsCard({ group }: { group: string }) {
   const open = useDialog();
-  const connected = useApi<Clients>("group/clients", { name: group, ...paging("clients") }, EVERY_MS.lists);
+  const connected = useOffered<Clients>("group/clients", { name: group, ...paging("clients") }, EVERY_MS.lists);
   const model = connected.response?.data.model;
+  if (isForbidden(connected.error))
+    return (
+      <Notice tone="info">{t("The verdict, the clients and the settings need the right Get on the group.")}</Notice>
+    );
   return (
     <Card title={t("Clients")} aside={model && <Badge tone="neutral">{model}</Badge>}>
       <Loaded from={connected}>

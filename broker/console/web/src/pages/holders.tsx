@@ -1,4 +1,4 @@
-import { EVERY_MS, useApi } from "../api/hooks";
+import { EVERY_MS, useOffered } from "../api/hooks";
 import type { Holder, TopicStorage } from "../api/types";
 import { isForbidden } from "../components/change";
 import { Card, Loaded, Notice } from "../components/layout";
@@ -31,7 +31,7 @@ export function HolderName({ group, kind }: Holder) {
 }
 
 export function HoldersCard({ topic }: { topic: string }) {
-  const storage = useApi<TopicStorage>("topic/storage", { name: topic }, EVERY_MS.surveys);
+  const storage = useOffered<TopicStorage>("topic/storage", { name: topic }, EVERY_MS.surveys);
   const held = storage.response?.data.heldBytes;
   return isForbidden(storage.error) ? null : (
     <Card

@@ -1,6 +1,6 @@
 import type { TopicConfig } from "../api/action-types";
 import type { LiteTopic, LiteTopics } from "../api/explain-types";
-import { EVERY_MS, ONCE, useApi } from "../api/hooks";
+import { EVERY_MS, ONCE, useApi, useOffered } from "../api/hooks";
 import { isForbidden } from "../components/change";
 import { Search, useSettled } from "../components/controls";
 import { Card, Facts, Loaded } from "../components/layout";
@@ -11,7 +11,7 @@ import { currentRoute, href } from "../route";
 
 /** Returns whether a topic is a parent of lite topics, or undefined if the user may not read its settings. */
 export function useIsParent(topic: string) {
-  const configs = useApi<TopicConfig[]>("topic/config", { name: topic }, EVERY_MS.surveys);
+  const configs = useOffered<TopicConfig[]>("topic/config", { name: topic }, EVERY_MS.surveys);
   if (isForbidden(configs.error)) return undefined;
   return configs.response?.data.some(({ attributes }) => attributes["message.type"] === "LITE") ?? false;
 }

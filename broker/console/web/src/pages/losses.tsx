@@ -1,6 +1,8 @@
 import { EVERY_MS, useApi, useMay } from "../api/hooks";
 import type { Page, RecordedLoss } from "../api/types";
+import { Basis } from "../components/basis";
 import { Action, ChangeForm } from "../components/change";
+import { Buttons } from "../components/dialog";
 import { Card, Loaded } from "../components/layout";
 import { column, figure, PagedTable, paging } from "../components/table";
 import { count, dateTime } from "../format";
@@ -40,7 +42,7 @@ export function LossesCard({ group }: { group?: string }) {
               figure("Messages", (loss) => count(loss.messages)),
               figure("First loss", (loss) => dateTime(loss.firstAt)),
               figure("Last loss", (loss) => dateTime(loss.lastAt)),
-              ...(mayChange ? [figure<RecordedLoss>("Actions", (loss) => <Dismiss loss={loss} shown={items} />)] : []),
+              ...(mayChange ? [figure<RecordedLoss>("Actions", (loss) => <Dismiss {...loss} />)] : []),
             ]}
           />
         )}
@@ -50,29 +52,30 @@ export function LossesCard({ group }: { group?: string }) {
 }
 
 /** A ring dismisses all losses of a group in a topic, whatever their reason. */
-function Dismiss({ loss: { group, topic }, shown }: { loss: RecordedLoss; shown: RecordedLoss[] }) {
-  const alike = shown.filter((loss) => loss.group === group && loss.topic === topic);
-  return (
-    <Action
-      action="dismiss-losses"
-      label="Dismiss"
-      title={t("Dismiss the loss of {group} in {topic}", { group: nameOf(group), topic: nameOf(topic) })}
-    >
-      <ChangeForm
-        action="dismiss-losses"
-        label="Dismiss"
-        done={t("The loss was dismissed.")}
-        request={() => ({ group, topic, until: Math.max(...alike.map(({ lastAt }) => lastAt)) })}
-      >
-        <p>
-          {t(
-            "Lost messages: {n}. The rings forget this loss, and its findings and alerts end. The messages do not come back.",
-            {
-              n: count(alike.reduce((sum, { messages }) => sum + messages, 0)),
-            },
-          )}
-        </p>
-      </ChangeForm>
-    </Action>
-  );
-}
+const Dismiss = ({ group, topic }: RecordedLoss) => (
+  <Action
+    action="dismiss-losses"
+    label="Dismiss"
+    title={t("Dismiss the loss of {group} in {topic}", { group: nameOf(group), topic: nameOf(topic) })}
+  >
+    <Basis<Page<RecordedLoss>> path="losses" query={{ group, topic }} fallback={<Buttons />}>
+      {({ items }) =>
+        items[0] && (
+          <ChangeForm
+            action="dismiss-losses"
+            label="Dismiss"
+            done={t("The loss was dismissed.")}
+            request={() => ({ group, topic, until: Math.max(...items.map(({ lastAt }) => lastAt)) })}
+          >
+            <p>
+              {t(
+                "Lost messages: {n}. The rings forget this loss, and its findings and alerts end. The messages do not come back.",
+                { n: count(items.reduce((sum, { messages }) => sum + messages, 0)) },
+              )}
+            </p>
+          </ChangeForm>
+        )
+      }
+    </Basis>
+  </Action>
+);

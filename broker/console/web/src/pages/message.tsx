@@ -60,7 +60,7 @@ export const Properties = ({ properties }: Message) => (
 
 const deadLetterFacts = (letter: Message): [string, Children][] => [
   [t("Original topic"), <OriginalTopic key="topic" {...letter} />],
-  [t("State"), <LetterState key="state" handled={letter.handled} />],
+  [t("State"), <LetterState key="state" {...letter} />],
 ];
 
 function Summary(message: Message) {

@@ -1,7 +1,7 @@
 import { Stethoscope } from "lucide-preact";
-import { useContext, useMemo } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { get, url } from "../api/client";
-import { EVERY_MS, RoutesContext, useResource } from "../api/hooks";
+import { EVERY_MS, useMay, useResource } from "../api/hooks";
 import type { Forecast, GroupRow, Overview, Sample } from "../api/types";
 import { Findings, TONES } from "../components/findings";
 import { FirstSteps } from "../components/first-steps";
@@ -29,7 +29,7 @@ function overviewLoader() {
 
 export function OverviewPage() {
   const overview = useResource(useMemo(overviewLoader, []), EVERY_MS.statistics);
-  const mayCheck = useContext(RoutesContext).includes("GET doctor");
+  const mayCheck = useMay("doctor", "GET");
   return (
     <>
       <Heading title={t("Overview")}>

@@ -68,32 +68,34 @@ export function QuotasPage() {
 
 function QuotaActions({ row: { ring, quota } }: { row: RingQuota }) {
   const { kind, name } = quota;
-  // A quota that has been deleted meanwhile has no limits.
-  const current = (form: (limits: Limits) => Children) => (
+  const current = (form: (found?: Quota) => Children) => (
     <Basis<Page<RingQuota>> path="quotas" query={{ kind, name }} fallback={<Buttons />}>
-      {({ items }) => form(limitsOf(items.find((item) => item.ring === ring)?.quota))}
+      {({ items }) => form((items.find((item) => item.ring === ring) ?? items[0])?.quota)}
     </Basis>
   );
   return (
     <div class="row end unwrapped">
       <Action action="set-quota" label="Change" title={t("Change {name}", { name })}>
-        {current((limits) => (
-          <QuotaForm quota={quota} limits={limits} />
+        {current((found) => (
+          <QuotaForm quota={quota} limits={limitsOf(found)} />
         ))}
       </Action>
       <Action action="delete-quota" label="Delete" title={t("Delete the quota of {name}", { name })} danger>
-        {current((limits) => (
-          <ChangeForm
-            action="delete-quota"
-            label="Delete"
-            done={t("The quota was deleted.")}
-            request={() => ({ kind, name })}
-            danger
-          >
-            <Notice tone="warn">{t("The limits of {name} are lifted in all rings.", { name })}</Notice>
-            <Facts items={RATES.map(({ field, label }) => [t(label), limits[field] || t("none")])} />
-          </ChangeForm>
-        ))}
+        {current(
+          (found) =>
+            found && (
+              <ChangeForm
+                action="delete-quota"
+                label="Delete"
+                done={t("The quota was deleted.")}
+                request={() => ({ kind, name })}
+                danger
+              >
+                <Notice tone="warn">{t("The limits of {name} are lifted in all rings.", { name })}</Notice>
+                <Facts items={RATES.map(({ field, label }) => [t(label), limitsOf(found)[field] || t("none")])} />
+              </ChangeForm>
+            ),
+        )}
       </Action>
     </div>
   );
@@ -101,7 +103,7 @@ function QuotaActions({ row: { ring, quota } }: { row: RingQuota }) {
 
 type Limits = Record<string, string>;
 
-/** Returns the limits of a quota as a user would type them. */
+/** Returns the limits of a quota as a user would type them. One that has been deleted has none. */
 const limitsOf = (quota?: Quota): Limits =>
   Object.fromEntries(
     RATES.map(({ field, format }) => {
@@ -126,6 +128,7 @@ function QuotaForm({ quota, limits }: { quota?: Quota; limits?: Limits }) {
         {!quota && (
           <Select
             label="Type"
+            name="kind"
             value={kind}
             options={Object.entries(KINDS).map(([value, text]) => [value, t(text)])}
             onChange={setKind}
@@ -133,11 +136,12 @@ function QuotaForm({ quota, limits }: { quota?: Quota; limits?: Limits }) {
         )}
         <Input label="Name" name="name" defaultValue={quota?.name} readOnly={Boolean(quota)} required wide />
       </div>
-      <div class="fields">
+      <fieldset class="fields" name="limits">
+        <legend>{t("Limits")}</legend>
         {rates.map(({ field, label }) => (
           <Input key={field} label={label} name={field} defaultValue={limits?.[field]} />
         ))}
-      </div>
+      </fieldset>
       <small>{t("Each limit is per second, and is set in all rings. Bytes may have a unit, as in 10MiB.")}</small>
     </ChangeForm>
   );

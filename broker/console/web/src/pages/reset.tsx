@@ -34,7 +34,7 @@ export function ResetOffsets({ group, topic }: { group: string; topic?: string }
       action="reset-offsets"
       label="Reset offsets"
       done={({ again, skipped }) =>
-        t("The offsets were reset. To be redelivered: {again}. Skipped: {skipped}.", {
+        t("The offsets were reset. To be redelivered: at most {again}. Skipped: at most {skipped}.", {
           again: count(again),
           skipped: count(skipped),
         })
@@ -73,12 +73,14 @@ function ResetEffect({ again, skipped, queues, topic }: Reset & { topic: string 
         <Facts
           large
           items={[
-            [t("Will be redelivered"), count(again)],
-            [t("Will be skipped"), count(skipped)],
+            [t("Redelivered at most"), count(again)],
+            [t("Skipped at most"), count(skipped)],
           ]}
         />
       </div>
-      <small>{t("These numbers include the messages that the group's filter rejects.")}</small>
+      <small>
+        {t("These numbers count all messages. A group that filters by tag or SQL gets only those that match.")}
+      </small>
       <Table<Reset["queues"][number]>
         label={t("Queues")}
         rows={queues}
@@ -95,8 +97,8 @@ function ResetEffect({ again, skipped, queues, topic }: Reset & { topic: string 
               {to}
             </a>
           )),
-          figure("Will be redelivered", (queue) => count(queue.again)),
-          figure("Will be skipped", (queue) => count(queue.skipped)),
+          figure("Redelivered at most", (queue) => count(queue.again)),
+          figure("Skipped at most", (queue) => count(queue.skipped)),
         ]}
       />
     </>

@@ -1,6 +1,6 @@
 import { useRef, useState } from "preact/hooks";
 import { send } from "../api/client";
-import { EVERY_MS, useAction, useApi, useSession } from "../api/hooks";
+import { EVERY_MS, useAction, useOffered, useSession } from "../api/hooks";
 import type { Outcome, Restart, Ring } from "../api/types";
 import { Input, Select } from "../components/controls";
 import { Buttons, Confirm } from "../components/dialog";
@@ -126,17 +126,18 @@ const STATES: Record<State, [Tone, Phrase]> = {
 const StateBadge = ({ state }: { state: State }) => <Badge tone={STATES[state][0]}>{t(STATES[state][1])}</Badge>;
 
 /**
- * Shows the last rolling restart that this node ran, if any. A restart that ended before the page opened is shown at
+ * Shows the last rolling restart that the console of any node ran. A restart that ended before the page opened is shown at
  * the end of the page.
  */
 export function RestartProgress() {
-  const restart = useApi<Restart | null>("actions/rolling-restart", {}, EVERY_MS.statistics).response?.data;
-  const { mayOperate } = useSession();
+  const restart = useOffered<Restart | null>("actions/rolling-restart", { anyNode: true }, EVERY_MS.statistics).response
+    ?.data;
+  const { mayOperate, node: here } = useSession();
   const cancel = useAction();
   const watched = useRef(false);
   if (!restart) return null;
   watched.current ||= restart.state === "running" || restart.state === "failed";
-  const { state, nodes, error, log, startedAt } = restart;
+  const { state, nodes, error, log, startedAt, coordinator } = restart;
   return (
     <div class={watched.current ? undefined : "last"}>
       <Card
@@ -147,7 +148,7 @@ export function RestartProgress() {
             <span role="status">
               <StateBadge state={state} />
             </span>
-            {mayOperate && state === "running" && (
+            {mayOperate && coordinator === here && state === "running" && (
               <button type="button" onClick={() => cancel.run(() => send("DELETE", "actions/rolling-restart"))}>
                 {t("Stop the restart")}
               </button>
@@ -172,10 +173,16 @@ export function RestartProgress() {
           </ol>
         )}
         <Problem error={cancel.error ?? (error && say(error))} />
-        <details>
-          <summary>{t("Log")}</summary>
-          <pre lang="en">{log.map(({ at, line }) => `${clock(at)}  ${line}`).join("\n")}</pre>
-        </details>
+        {coordinator === here ? (
+          <details>
+            <summary>{t("Log")}</summary>
+            <pre lang="en">{log.map(({ at, line }) => `${clock(at)}  ${line}`).join("\n")}</pre>
+          </details>
+        ) : (
+          <small>
+            {t("Started on node {node}, whose console has the log and can stop it.", { node: coordinator })}
+          </small>
+        )}
       </Card>
     </div>
   );

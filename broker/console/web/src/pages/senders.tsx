@@ -1,6 +1,6 @@
 import { hasStatus } from "../api/client";
 import type { Sender, Senders } from "../api/explain-types";
-import { EVERY_MS, useApi } from "../api/hooks";
+import { EVERY_MS, useOffered } from "../api/hooks";
 import type { Page } from "../api/types";
 import { Unreachable } from "../components/diagnosis";
 import { Card, Loaded } from "../components/layout";
@@ -22,7 +22,7 @@ function pageOf({ senders, more }: Senders): Page<Sender> {
 }
 
 export function SendersCard({ topic }: { topic: string }) {
-  const senders = useApi<Senders>("topic/senders", { name: topic }, EVERY_MS.surveys);
+  const senders = useOffered<Senders>("topic/senders", { name: topic }, EVERY_MS.surveys);
   if (hasStatus(senders.error, 403, 404)) return null;
   return (
     <Card title={t("Senders")} aside={<small>{t("The last hour")}</small>}>

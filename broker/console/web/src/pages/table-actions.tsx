@@ -1,4 +1,5 @@
 import type { ComponentChildren as Children } from "preact";
+import { useState } from "preact/hooks";
 import { useRingNames } from "../api/hooks";
 import type { Entry, TableSummary } from "../api/table-types";
 import type { ApiResponse } from "../api/types";
@@ -76,7 +77,9 @@ export function KeyActions({ table, entry }: { table: string; entry: Entry }) {
   return (
     <>
       <Action action="put-key" label="Edit" title={t("Edit the value")} disabled={!isWhole(entry)}>
-        {current((read) => (isWhole(read.data) ? <PutKey table={table} read={read} /> : <Buttons />))}
+        {current((read) => (
+          <PutKey table={table} read={read} />
+        ))}
       </Action>
       <Action action="delete-key" label="Delete the key" title={t("Delete the key")} danger>
         {current(({ data }) => (
@@ -94,7 +97,11 @@ const editable = ({ text }: Entry["value"]) => (text === null || /[^\P{Cc}\n\t]/
 
 function PutKey({ table, read }: { table: string; read?: ApiResponse<Entry> }) {
   const entry = read?.data;
-  const text = entry ? editable(entry.value) : "";
+  const shown = entry && isWhole(entry) ? entry.value : undefined;
+  const text = shown ? editable(shown) : "";
+  // Typed text keeps its encoding, even if the key gets a value that needs the other.
+  const [typedAsBase64, setTypedAsBase64] = useState<boolean>();
+  const isBase64 = typedAsBase64 ?? text === null;
   const secondsLeft = read?.data.expiresAt ? Math.max(1, Math.ceil((read.data.expiresAt - read.at) / 1000)) : undefined;
   const request = ({ key, text, isBase64, ttlMs, absent }: Values) => ({
     table,
@@ -112,10 +119,19 @@ function PutKey({ table, read }: { table: string; read?: ApiResponse<Entry> }) {
       label="Save"
       done={({ version }) => t("Stored as version {version}.", { version })}
       request={request}
+      warnings={() => [
+        entry && !shown && t("The current value is too large to edit, or compressed. Saving replaces it."),
+      ]}
     >
       {!entry && <Input label="Key" name="key" required />}
-      <TextArea label="Value" name="text" rows={6} defaultValue={text ?? entry?.value.base64} />
-      <Check name="isBase64" label={t("The value is written in Base64")} checked={text === null} />
+      <TextArea
+        label="Value"
+        name="text"
+        rows={6}
+        defaultValue={text ?? shown?.base64}
+        onInput={() => setTypedAsBase64(isBase64)}
+      />
+      <Check name="isBase64" label={t("The value is written in Base64")} checked={isBase64} />
       <Input label="Time to live in seconds" name="ttlMs" placeholder={t("none")} defaultValue={secondsLeft} />
       {entry ? <Unchanged {...entry} /> : <Check name="absent" label={t("Only if the key is absent")} checked />}
     </ChangeForm>

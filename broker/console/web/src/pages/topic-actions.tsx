@@ -190,6 +190,7 @@ function ChangeTopic({ name, config, others, offer, changes }: { name: string } 
         <Input label="Queues for reading" name="readQueues" defaultValue={config.readQueues} {...QUEUES} />
         <Select
           label="Order of keys"
+          name="order"
           value={order}
           options={[
             ["detect", t("Keep it if the topic is ordered")],

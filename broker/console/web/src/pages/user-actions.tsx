@@ -137,23 +137,20 @@ export const AddPolicy = ({ user }: { user: string }) => (
 
 export function PolicyActions({ user, policy }: { user: string; policy: Policy }) {
   const { resource, type, rings } = policy;
-  // An entry that has been deleted meanwhile has no actions.
-  const current = (form: (policy: Policy) => Children) =>
+  const current = (form: (found?: Policy) => Children) =>
     withUser(user, ({ policies }) => {
       const alike = policies.filter((each) => each.resource === resource && each.type === type);
-      return form(alike.find((each) => each.rings[0] === rings[0]) ?? alike[0] ?? { ...policy, actions: [] });
+      return form(alike.find((each) => each.rings[0] === rings[0]) ?? alike[0]);
     });
   return (
     <div class="row end unwrapped">
       <Action action="set-policy" label="Change" title={t("Change {name}", { name: resource })}>
         {current((entry) => (
-          <PolicyForm user={user} policy={entry} />
+          <PolicyForm user={user} policy={entry ?? { ...policy, actions: [] }} />
         ))}
       </Action>
       <Action action="delete-policy" label="Delete" title={t("Delete {name}", { name: resource })} danger>
-        {current((entry) => (
-          <DeletePolicy user={user} {...entry} />
-        ))}
+        {current((entry) => entry && <DeletePolicy user={user} {...entry} />)}
       </Action>
     </div>
   );

@@ -1,8 +1,9 @@
 import type { ComponentChildren as Children } from "preact";
 import type { Held, Matches } from "../api/action-types";
 import { hasStatus } from "../api/client";
-import { EVERY_MS, ONCE, useApi } from "../api/hooks";
+import { EVERY_MS, ONCE, useApi, useOffered } from "../api/hooks";
 import type { Messages, Page, Waiting } from "../api/types";
+import { Existing } from "../components/basis";
 import { Action, ChangeForm, isForbidden } from "../components/change";
 import { FilterForm, Input, TopicInput } from "../components/controls";
 import { Card, Empty, Facts, Heading, Loaded, Notice } from "../components/layout";
@@ -87,7 +88,7 @@ function WaitingList(kind: Kind) {
 }
 
 function OfCluster(kind: Kind) {
-  const waiting = useApi<Page<Waiting>>(kind.path, paging(), EVERY_MS.lists);
+  const waiting = useOffered<Page<Waiting>>(kind.path, paging(), EVERY_MS.lists);
   return isForbidden(waiting.error) ? (
     <Empty>{t("Choose a topic. The list of all topics needs the right Get on the cluster.")}</Empty>
   ) : (
@@ -209,7 +210,7 @@ function Fate({ topic, id, timed }: { topic: string; id: string; timed: boolean 
   );
 }
 
-const Recall = ({ topic, ring, id, dueAt }: Waiting) => (
+const Recall = ({ topic, ring, id, position, dueAt }: Waiting) => (
   <Action action="recall" label="Recall" title={t("Recall")} danger>
     <ChangeForm
       action="recall"
@@ -219,6 +220,7 @@ const Recall = ({ topic, ring, id, dueAt }: Waiting) => (
       leadsTo={() => href(["timers"], { topic })}
       danger
     >
+      <Existing path="timer" query={{ topic, ring, position, dueAt }} />
       <Notice tone="bad">
         {t("The message due {time} is deleted, and no consumer of {topic} gets it. This cannot be undone.", {
           time: dateTime(dueAt),

@@ -289,7 +289,7 @@ final class ConsoleActionsWalk {
         rows.nth(2).getByRole(AriaRole.CHECKBOX).check();
         tab.press("Resend");
         finish(tab, "Resend", "Resent: 1 of 1.");
-        assertThat(rows).containsText(new String[] {"shopOpen", "shopHandled", "shopHandled", "shopOpen"});
+        assertThat(rows).containsText(new String[] {"shopOpen", "shopDismissed", "shopResent", "shopOpen"});
         tab.inspect("dead-letters");
         tab.press("Resend all");
         assertThat(tab.fact("Open dead letters")).hasText("2");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Response;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.ringmq.client.consumer.ConsumeOutcome;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -142,6 +144,8 @@ class ConsoleEveryPageIT {
             Map<String, List<String>> offered = new TreeMap<>();
             for (String route : pages) {
                 visit(tab, route);
+                assertEquals(List.of(), refusedWhileWaiting(tab), route);
+                assertFalse(tab.main().innerText().contains("ringmq topic create"), route);
                 assertFalse(
                         tab.main().innerText().matches("(?s).*(Free disk|Elections|ring-0 /|till\\b.*\\b51).*"), route);
                 offered.put(
@@ -161,6 +165,48 @@ class ConsoleEveryPageIT {
             post("delete-user", "{'name':'sender'}");
             elapse(tab);
             tab.sees("Your session has ended.");
+        }
+    }
+
+    /** Lets all views refresh twice, and returns their requests that were forbidden. */
+    private static List<String> refusedWhileWaiting(ConsoleTab tab) {
+        List<String> refused = new ArrayList<>();
+        Consumer<Response> listener = response -> {
+            if (response.status() == 403) {
+                refused.add(response.url());
+            }
+        };
+        tab.page().onResponse(listener);
+        for (int round = 0; round < 2; round++) {
+            // The clock also runs by itself, so the request comes even if its timer is set after the jump.
+            tab.page().waitForResponse("**/session/routes*", () -> elapse(tab));
+        }
+        tab.page().offResponse(listener);
+        return refused;
+    }
+
+    @Test
+    void aPageAsksOnlyForThePartsThatItsUserMaySee() {
+        node.user("reader", "Sub Topic:shop", "Sub Group:till", "Sub Topic:%DLQ%z10");
+        try (ConsoleTab tab = logIn("reader")) {
+            List<String> failed = new ArrayList<>();
+            tab.page().onResponse(response -> {
+                if (response.status() == 403) {
+                    failed.add(response.url());
+                }
+            });
+            for (String route : List.of("topics/shop", "groups/till", "timers", "dead-letters/z10")) {
+                visit(tab, route);
+                assertEquals(List.of(), refusedWhileWaiting(tab), route);
+            }
+            tab.sees("No dead letter is open.");
+            assertEquals(List.of(), failed);
+
+            visit(tab, "quotas");
+            tab.sees("lacks the right Get on Cluster");
+            post("set-policy", "{'user':'reader','resource':'Cluster:*','actions':['Get']}");
+            elapse(tab);
+            assertThat(tab.rows("Quotas").first()).isVisible();
         }
     }
 
@@ -194,7 +240,7 @@ class ConsoleEveryPageIT {
                             "topics/chats", "Lite topics",
                             "messages?topic=shop&text=m", "Messages",
                             "messages?by=key&topic=shop&key=all", "Messages",
-                            "messages?by=position&topic=chats&ring=ring-0&queue=0&offset=0", "Messages",
+                            "messages?by=position&topic=shop&ring=ring-0&queue=0&offset=0", "Messages",
                             "dead-letters/till?handled=true", "Messages")
                     .forEach((route, table) -> returnsToTheSecondPage(tab, route, tab.rows(table)));
 
@@ -251,7 +297,7 @@ class ConsoleEveryPageIT {
             assertThat(tab.dialog().locator(".notice.bad")).isVisible();
             assertThat(tab.dialog().locator("button.primary")).isDisabled();
             elapse(tab);
-            assertThat(tab.dialog()).containsText("Will be skipped");
+            assertThat(tab.dialog()).containsText("Skipped at most");
             assertThat(tab.dialog().locator("button.primary")).isEnabled();
         }
     }
@@ -308,14 +354,13 @@ class ConsoleEveryPageIT {
                 input(tab, "Get").check();
                 post("set-policy", "{'user':'old','resource':'Group:old','actions':['Sub']}");
             });
-            input(tab, "resource").fill("group:old");
             assertThat(tab.dialog()).containsText("This replaces the user's entry");
             outdate(tab, "groups/old", "Reset offsets", () -> {
                 input(tab, "to").selectOption("latest");
                 tab.settle();
                 send.run();
             });
-            assertThat(tab.fact("Will be skipped")).hasText("1");
+            assertThat(tab.fact("Skipped at most")).hasText("1");
             deletionsAreOutdated(tab, send);
         }
     }
@@ -412,6 +457,10 @@ class ConsoleEveryPageIT {
             post("dismiss", "{'group':'till','messages':[{'ring':'ring-0','position':%s}]}", letter);
             tab.press("Resend");
             assertThat(tab.dialog()).containsText(Pattern.compile("Resent: 0 of 1.*dismissed already"));
+            JsonNode oldest = admin.get("dead-letters?group=till").at("/items/0/position");
+            post("resend", "{'group':'till','messages':[{'ring':'ring-0','position':%s}]}", oldest);
+            visit(tab, "dead-letters/till?handled=true");
+            assertThat(tab.rows("Messages")).containsText(new String[] {"shopResent", "shopDismissed", "shopOpen"});
         }
     }
 
@@ -473,7 +522,15 @@ class ConsoleEveryPageIT {
             assertThat(tab.dialog()).containsText("存活时间（秒）：必须在 0.001 秒到");
             refuse(tab, "users", "创建用户", "name=用户", "name=a secret=also:1234567");
             refuse(tab, "users/admin", "添加权限", "resource=Topic:a");
-            refuse(tab, "quotas", "设置配额", "name=shop", "bytesIn=10Mb", "bytesIn=0", "bytesIn= messagesIn=many");
+            refuse(
+                    tab,
+                    "quotas",
+                    "设置配额",
+                    "name=shop bytesIn=10Mb",
+                    "bytesIn=0",
+                    "bytesIn= messagesIn=many",
+                    "messagesIn=");
+            assertThat(tab.dialog()).containsText("限额：请至少填写一项限额。");
             refuse(tab, "settings?search=fileReservedTime", "修改", "value=soon", "value=0");
             refuse(tab, "settings?search=maxLogBytes", "修改", "value=1k");
         }

@@ -166,17 +166,21 @@ class ConsoleExplanationsIT {
                 .forEach(body -> admin.post("actions/send", "{'topic':'steps','body':'%s'}".formatted(body)));
         try (Chromium chromium = new Chromium();
                 ConsoleTab tab = chromium.tab(node.origin());
+                ConsoleTab late = chromium.tab(node.origin());
                 PushConsumer consumer = node.consumerOf("stepper", "steps", "*")
                         .ordered()
                         .listener(message ->
                                 message.text().equals("poison") ? ConsumeOutcome.RETRY_LATER : ConsumeOutcome.CONSUMED)
                         .start()) {
-            tab.open("groups/stepper");
-            tab.logIn("admin", GuardedNode.SECRET);
-            tab.press("Park the message");
+            for (ConsoleTab each : List.of(tab, late)) {
+                each.open("groups/stepper");
+                each.logIn("admin", GuardedNode.SECRET);
+                each.press("Park the message");
+            }
             assertTrue(tab.confirm("offset 0 of steps", "Park the message", "is a dead letter."));
             admin.until("dead-letters?group=stepper", "/items/0/body/text", "poison");
             admin.until("group?name=stepper", "/group/lag", 0);
+            assertTrue(late.confirm("offset 0 of steps", "Park the message", "Nothing was done"));
         }
     }
 }

@@ -69,7 +69,7 @@ class ConsoleLoginIT {
         tab.follow("Groups");
         tab.follow("billing");
         assertThat(tab.fact("Clients")).hasText("0");
-        tab.sees("lacks the right Get on Group:billing");
+        tab.sees("need the right Get on the group.");
         tab.inspect("own-group");
     }
 

@@ -276,13 +276,13 @@ class ConsolePagesIT {
             tab.askInDialog(tab.named(AriaRole.BUTTON, "Show threads"), "PullMessageService");
             tab.press("Close");
         }
-        tab.askInDialog(tab.named(AriaRole.BUTTON, "Reset offsets"), "Will be redelivered20");
+        tab.askInDialog(tab.named(AriaRole.BUTTON, "Reset offsets"), "Redelivered at most20");
         tab.inspect("reset");
         tab.field("Reset to").selectOption("time");
         tab.field("Time").fill("2020-01-01T00:00:01");
         String done = "The offsets were reset.";
-        if (!tab.confirm("Will be redelivered20", "Reset offsets", done)) {
-            tab.act(() -> tab.press("Reset offsets"), "Will be redelivered", "Reset offsets", done);
+        if (!tab.confirm("Redelivered at most20", "Reset offsets", done)) {
+            tab.act(() -> tab.press("Reset offsets"), "Redelivered at most", "Reset offsets", done);
         }
         tab.follow("Groups");
         assertThat(tab.row("Groups", "shipping").locator("td").nth(3)).hasText("20");
