@@ -81,6 +81,7 @@ export const zhReasons: Record<string, string> = {
   "delay-too-long": "延迟最多为 {maxMs}。",
   "lite-needed": "这是轻量主题的父主题，每条消息都必须指定轻量主题。",
   "lite-delay": "轻量主题的消息不能延迟。",
+  "ordered-resend": "此消费组按顺序 pop，不读取重试主题。请把消息重新发送到其主题，再忽略该死信。",
   "lite-resend": "此消费组消费轻量主题，没有重试主题。请把消息重新发送到其轻量主题。",
   "not-waiting": "该消息已到投递时间，无法撤回。",
   "already-handled": "这条死信已被重发或忽略。",

@@ -96,6 +96,7 @@ enum Reason {
     DELAY_TOO_LONG("the delay time should not be bigger than the max delay {maxMs}ms"),
     LITE_NEEDED("is a parent of lite topics, and each message must name one"),
     LITE_DELAY("a message of a lite topic has no delay"),
+    ORDERED_RESEND("pops in order, and so reads no retry topic"),
     LITE_RESEND("consumes lite topics, which have no retry topic"),
     NOT_WAITING("timestamp invalid"),
     ALREADY_HANDLED("this dead letter has been resent or dismissed already"),

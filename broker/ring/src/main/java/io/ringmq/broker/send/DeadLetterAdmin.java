@@ -16,7 +16,7 @@ import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.OffsetCommit;
 import io.ringmq.broker.state.OffsetCondition;
 import io.ringmq.broker.state.Records;
-import io.ringmq.broker.state.RingView;
+import io.ringmq.broker.state.SharedState;
 import io.ringmq.broker.topic.TopicResolver;
 import io.ringmq.remoting.message.MessageLayout;
 import io.ringmq.remoting.message.MessageProperties;
@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class DeadLetterAdmin {
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
     private final Proposals proposals;
-    private final RingView view;
+    private final SharedState view;
     private final TopicResolver topics;
     private final StoredMessages stored;
     private final MessageRecords records;
@@ -54,7 +55,11 @@ final class DeadLetterAdmin {
     record BatchResult(long handled, long remaining) {}
 
     DeadLetterAdmin(
-            Proposals proposals, RingView view, TopicResolver topics, StoredMessages stored, MessageRecords records) {
+            Proposals proposals,
+            SharedState view,
+            TopicResolver topics,
+            StoredMessages stored,
+            MessageRecords records) {
         this.proposals = proposals;
         this.view = view;
         this.topics = topics;
@@ -259,6 +264,12 @@ final class DeadLetterAdmin {
         List<ProposedRecord> copies = new ArrayList<>();
         for (WireMessage message : messages) {
             String topic = retryTopic(groupName, message.properties());
+            if (group.orderly() && (!topic.equals(TopicNames.retry(groupName)) || popsOriginOf(groupName, message))) {
+                throw new RefusedException(
+                        Reason.INVALID,
+                        "group " + groupName
+                                + " pops in order, and so reads no retry topic; send the message to its topic again and dismiss the dead letter, or move the group back with 'ringmq group reset'");
+            }
             int queues = topic.equals(TopicNames.retry(groupName)) ? Math.max(1, group.retryQueues()) : 1;
             requireUsable(targets.computeIfAbsent(topic, name -> topics.internal(call.caller(), name, queues)));
             copies.add(records.of(message.withTopic(topic)
@@ -268,6 +279,14 @@ final class DeadLetterAdmin {
         }
         targets.values().forEach(target -> copies.addAll(0, target.creations()));
         return copies;
+    }
+
+    /** A gRPC consumer sends its last failure back as if it had pulled the message. */
+    private boolean popsOriginOf(String group, WireMessage deadLetter) {
+        String topic = MessageProperties.find(deadLetter.properties(), PropertyNames.RETRY_TOPIC);
+        return topic != null
+                && IntStream.of(view.usedQueues(topic))
+                        .anyMatch(queueId -> view.popProgress(group, topic, queueId) != null);
     }
 
     /**

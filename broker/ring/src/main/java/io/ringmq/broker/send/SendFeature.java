@@ -104,7 +104,8 @@ public final class SendFeature implements Feature {
                 new SendResultFactory(identity.ringName(), later.records().storeHost(), deduplication, ring.traffic()),
                 writes);
         sendBacks = new SendBackOperation(ring, later);
-        deadLetters = new DeadLetterWire(new DeadLetterAdmin(proposals, view, topics, stored, later.records()), view);
+        deadLetters =
+                new DeadLetterWire(new DeadLetterAdmin(proposals, ring.view(), topics, stored, later.records()), view);
         openProducer = new OpenProducerHandler(proposals, memory, proposals.clock(), runtime.random());
         producerLimit = new ProducerLimitUpdates(proposals, memory, runtime);
     }

@@ -18,19 +18,25 @@ import io.ringmq.raft.RaftPeer;
 import io.ringmq.raft.SoloRaftGroup;
 import io.ringmq.remoting.body.HeartbeatBodies.MessageModel;
 import io.ringmq.remoting.cluster.ClusterException;
+import io.ringmq.remoting.header.DeadLetterHeaders.DeadLetterHeader;
 import io.ringmq.remoting.header.OffsetHeaders.ResetOffsetHeader;
 import io.ringmq.remoting.header.PopHeaders.PopMessageHeader;
+import io.ringmq.remoting.header.SendHeaders.ConsumerSendMessageBackHeader;
 import io.ringmq.remoting.message.MessageProperties;
 import io.ringmq.remoting.message.PropertyNames;
 import io.ringmq.remoting.message.TopicNames;
 import io.ringmq.remoting.message.WireMessage;
+import io.ringmq.remoting.protocol.Command;
 import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.explain.Finding;
 import io.ringmq.server.explain.GroupExplainer;
 import io.ringmq.server.explain.Parking;
+import io.ringmq.store.queue.QueueEntry;
 import io.ringmq.store.record.ProposedRecord;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -145,6 +151,31 @@ class ParkTest {
         test.ring.timer.advance(10);
         assertEquals(List.of(1L, 2L), popInOrder());
         assertEquals(List.of("m0"), deadLetters("g"));
+    }
+
+    @Test
+    void theDeadLettersOfAGroupThatPopsInOrderAreNotResentToATopicThatItNeverReads() {
+        test.ring
+                .handle(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, Map.of())
+                        .withBody(
+                                StandardCharsets.UTF_8.encode("{\"groupName\":\"g\",\"consumeMessageOrderly\":true}")))
+                .response(ResponseCode.SUCCESS);
+        IntStream.range(0, 2).forEach(i -> test.send(0, "paid"));
+        assertEquals(List.of(0L, 1L), popInOrder());
+        var _ = park("g", "t", 0);
+        long second = test.ring.view().read("t", 0, 1, 1).getFirst().physicalOffset();
+        test.ring
+                .handle(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        new ConsumerSendMessageBackHeader(second, "g", -1, null, "t", false, 0))
+                .response(ResponseCode.SUCCESS);
+        assertEquals(List.of("m0", "m1"), deadLetters("g"));
+        for (QueueEntry letter : test.ring.view().read("%DLQ%g", 0, 0, 2)) {
+            Command refusal = test.ring
+                    .handle(RequestCode.RESEND_DEAD_LETTER, new DeadLetterHeader("g", letter.physicalOffset()))
+                    .response(ResponseCode.INVALID_PARAMETER);
+            assertTrue(String.valueOf(refusal.remark()).contains("pops in order"), refusal.remark());
+        }
     }
 
     private List<Long> popInOrder() {
