@@ -11,7 +11,7 @@
 name: ringmq
 
 x-node: &node
-  image: ${RINGMQ_IMAGE:-ringmq:0.4.0}
+  image: ${RINGMQ_IMAGE:-ringmq:0.5.0}
   pull_policy: never
   # To read the keys, which belong to root: Docker 20.10 cannot give them to the user of the image.
   group_add: ["0"]

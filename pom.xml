@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ringmq</groupId>
   <artifactId>ringmq</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>RingMQ</name>
   <description>A Raft-replicated message broker cluster, compatible with Apache RocketMQ on the wire</description>
@@ -66,7 +66,7 @@
     <test.compilerLevel>1</test.compilerLevel>
     <!-- Modules whose tests compute on one thread say Serial, which takes less processor time. -->
     <test.collector>G1</test.collector>
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>
     <rocksdb.version>11.14.0</rocksdb.version>

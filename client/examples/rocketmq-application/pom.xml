@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <ringmq.version>0.4.0</ringmq.version>
+    <ringmq.version>0.5.0</ringmq.version>
     <ringmq.repository>file:///opt/ringmq-maven</ringmq.repository>
   </properties>
 

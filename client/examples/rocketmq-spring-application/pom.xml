@@ -14,7 +14,7 @@
   <version>1</version>
 
   <properties>
-    <ringmq.version>0.4.0</ringmq.version>
+    <ringmq.version>0.5.0</ringmq.version>
     <ringmq.repository>file:///opt/ringmq-maven</ringmq.repository>
   </properties>
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ringmq</groupId>
     <artifactId>ringmq-stock-client</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../stock-client/pom.xml</relativePath>
   </parent>
   <artifactId>ringmq-stock-client-grpc-5.2</artifactId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.ringmq</groupId>
     <artifactId>ringmq-stock-client</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../../../system-tests/stock-client/pom.xml</relativePath>
   </parent>
   <artifactId>ringmq-bench-peer-rocketmq-4.9</artifactId>

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ringmq</groupId>
   <artifactId>ringmq-bench-peer-rocketmq-proxy</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>RingMQ :: bench :: peers :: rocketmq-proxy</name>
 
