@@ -181,10 +181,12 @@ export const zhExplanations: Record<string, string> = {
   "listener-batches": "{client} 的监听器一次最多收到 {count} 条消息，因此阻塞队列 {place} 的可能是这一批中靠后的消息。",
   "listener-batches-cure":
     "要找出该消息，请用 consumeMessageBatchMaxSize=1 运行消费者。否则请反复移入死信直到队列恢复，再重新发送其余死信。",
-  "former-offsets": "消费组 {group} 留有改为广播之前的位点，复制环因此保留 {topic} 的 {messages} 条消息及其后的全部消息。",
+  "former-offsets":
+    "消费组 {group} 留有改为广播之前的位点，复制环因此保留 {topic} 的 {messages} 条消息及其后的全部消息。",
   "former-offsets-cure": "若它将继续广播，请删除该消费组及其设置和死信。若消费者不能自动创建消费组，请重新创建。",
   "former-topic": "已没有成员订阅 {topic}，消费组在其中的堆积量为 {messages}。",
-  "former-topic-cure": "若这符合预期，请跳过这些消息。",
+  "former-topic-cure":
+    "若这符合预期，请跳过这些消息，下面的命令可预览其效果。在删除该消费组或为主题设置保留时间之前，复制环仍会为它保留之后的消息。",
   "ring-stopped": "复制环 {ring} 无法写入消息：{detail}",
   "ring-stopped-cure": "请按上述建议处理。",
   "ring-degraded": "复制环 {ring} 需要关注：{detail}",

@@ -1,5 +1,6 @@
 package io.ringmq.admin.doctor;
 
+import io.ringmq.server.explain.CommandLines;
 import io.ringmq.admin.brokers.BrokerTopology;
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.doctor.RingDifferences.Difference;
@@ -233,7 +234,7 @@ public final class Doctor {
     private static Finding withCommand(Finding finding) {
         boolean needsClient = Set.of(Cause.UNFINISHED_MESSAGE.code(), Cause.ORDERED_BLOCKED.code())
                 .contains(finding.text().code());
-        String command = "ringmq group explain " + Cause.shellWord(String.valueOf(finding.group()));
+        String command = "ringmq group explain " + CommandLines.shellWord(String.valueOf(finding.group()));
         return finding.command() != null && !needsClient
                 ? finding
                 : new Finding(

@@ -6,9 +6,7 @@ import static io.ringmq.server.explain.Finding.Severity.WARNING;
 
 import io.ringmq.server.explain.Finding.Severity;
 import io.ringmq.server.text.Text;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,7 +274,7 @@ public enum Cause {
     FORMER_TOPIC(
             INFO,
             "No member subscribes to {topic} any more, where the group has a lag of {messages}.",
-            "If that is intended, skip these messages.",
+            "If that is intended, skip these messages; the command previews that. The ring keeps later ones for the group too, until the group is deleted or the topic has a retention.",
             "ringmq group reset {group} {topic} --to last --dry-run"),
 
     LITE_UNSUBSCRIBED(
@@ -470,8 +468,6 @@ public enum Cause {
     private static final String PARK =
             "ringmq group park {group} {topic} --ring {ring} --queue {queue} --offset {offset}";
 
-    private static final Pattern SAFE_WORD = Pattern.compile("[\\w%:@/.][\\w%:@/.-]*");
-
     private final Severity severity;
     private final String english;
     private final String cure;
@@ -509,27 +505,12 @@ public enum Cause {
                 severity,
                 Text.of(code(), english, arguments),
                 cure.isEmpty() ? null : Text.of(code() + "-cure", cure, arguments),
-                commandLine(command, arguments),
-                commandLine(discard, arguments),
+                CommandLines.of(code(), command, arguments),
+                CommandLines.of(code(), discard, arguments),
                 blocked == null || !command.equals(PARK)
                         ? null
                         : new Parking.Blocker(blocked.ring(), blocked.topic(), blocked.queue(), blocked.offset()),
                 arguments.get("group"),
                 stack);
-    }
-
-    /** Returns null if an argument is unknown. */
-    private @Nullable String commandLine(String template, Map<String, String> arguments) {
-        Map<String, String> words = new HashMap<>();
-        arguments.forEach((name, value) -> words.put(name, shellWord(value)));
-        words.keySet().removeIf(name -> GroupFacts.UNKNOWN.equals(arguments.get(name)));
-        return template.isEmpty() || !words.keySet().containsAll(Text.argumentNames(template))
-                ? null
-                : Text.of(code(), template, words).text();
-    }
-
-    /** Quotes a word for a shell. Clients choose names and message ids, and operators paste the commands. */
-    public static String shellWord(String value) {
-        return SAFE_WORD.matcher(value).matches() ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 }

@@ -133,7 +133,7 @@ final class TroubledGroups implements AutoCloseable {
                         Map.entry(verdicts.commandOf("stock-retries-one"), "poison"),
                         Map.entry(verdicts.commandOf("stock-tag"), "stock-tag"),
                         Map.entry(verdicts.commandOf("stock-hot"), "127.0.0.1"),
-                        Map.entry(verdicts.commandOf("stock-falls-behind"), "outPerSecond"),
+                        Map.entry(verdicts.commandOf("stock-falls-behind"), "OUT PER SECOND"),
                         Map.entry(recoveries.commandOf("stock-ordered-fails"), "stock-ordered-fails"))
                 .forEach(shows -> {
                     CommandRun run = stage.shell().run(shows.getKey(), "");
