@@ -1,6 +1,5 @@
 package io.ringmq.admin.doctor;
 
-import io.ringmq.server.explain.CommandLines;
 import io.ringmq.admin.brokers.BrokerTopology;
 import io.ringmq.admin.cluster.RingStatus;
 import io.ringmq.admin.doctor.RingDifferences.Difference;
@@ -19,6 +18,7 @@ import io.ringmq.remoting.protocol.RequestCode;
 import io.ringmq.remoting.protocol.ResponseCode;
 import io.ringmq.server.admin.AdminKey;
 import io.ringmq.server.explain.Cause;
+import io.ringmq.server.explain.CommandLines;
 import io.ringmq.server.explain.Draft;
 import io.ringmq.server.explain.Explanation;
 import io.ringmq.server.explain.Finding;
