@@ -23,10 +23,11 @@ print_progress() {
   done
 }
 
-# print_errors LOG: prints why Maven has failed. These are the failed tests with their messages, or else the first errors.
+# print_errors LOG: prints why Maven has failed. These are the failed tests with the first lines of their messages, or else the first errors.
 print_errors() {
   local errors
-  errors=$(awk '/^\[ERROR\] (Failures|Errors): *$/ { listed = 1; next } /^\[[A-Z]+\] Tests run: / { listed = 0 } listed && !/^\[INFO\] *$/' "$1")
+  errors=$(awk '/^\[ERROR\] (Failures|Errors): *$/ { listed = 1; next } /^\[[A-Z]+\] Tests run: / { listed = 0 } /^\[ERROR\]/ { lines = 0 }
+    listed && !/^\[INFO\] *$/ && lines++ < 4' "$1")
   [ -n "$errors" ] || errors=$(sed '/^\[ERROR\] To see the full stack trace/,$d' "$1" | grep -a '^\[ERROR\] .') || errors=$(tail -n 20 "$1")
   cut -c -1000 <<<"$errors" | sed -n "1,${ERROR_LINES_SHOWN}p"
 }

@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Test;
 
 class WireRecordTest {
     /** Matches the classes whose components do not declare their fields. */
-    private static final Pattern BY_HAND = Pattern.compile("(SendHeaders|PullHeaders|TableBodies|StepBody|ListPages).*"
-            + "|\\w+Fields.*|.*\\$(ListFilters|DeleteSubscriptionGroupHeader|SearchOffsetHeader|BatchAckBody|BatchAck"
-            + "|ConsumedBody|ConsumeStatsListBody|RequestModeTable|ResetOffsetListBody|RetryPolicyBody)");
+    private static final Pattern BY_HAND =
+            Pattern.compile("(SendHeaders|PullHeaders|TableBodies|StepBody|ListPages|ConsumerBuffers).*"
+                    + "|\\w+Fields.*|.*\\$(ListFilters|DeleteSubscriptionGroupHeader|SearchOffsetHeader|BatchAckBody|BatchAck"
+                    + "|ConsumedBody|ConsumeStatsListBody|RequestModeTable|ResetOffsetListBody|RetryPolicyBody)");
 
     private record Sample(
             @TopicOrGroup String topic,

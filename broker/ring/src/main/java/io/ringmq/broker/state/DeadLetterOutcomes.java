@@ -28,7 +28,7 @@ public record DeadLetterOutcomes(ProgressView view, String topic, int queueId) {
     public @Nullable Boolean wasResent(long offset) {
         long slot = withBlockOf(offset, stored(groupOf(offset)));
         boolean resent = (slot & bit(offset, true)) != 0;
-        return resent || (slot & bit(offset, false)) != 0 ? Boolean.valueOf(resent) : null;
+        return (resent || (slot & bit(offset, false)) != 0) ? Boolean.valueOf(resent) : null;
     }
 
     /** Returns the conditions that record an outcome, for offsets in ascending order. Each guards nothing. */
