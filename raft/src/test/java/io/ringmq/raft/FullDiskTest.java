@@ -53,6 +53,8 @@ class FullDiskTest {
     /** Fills disks, and proposes more than their logs have preallocated. */
     private void fill(Member leader, List<Member> members) {
         leader.propose("before").results();
+        // A follower that has not joined yet would fail to store that, and never write to its log.
+        members.forEach(member -> member.applier.awaitContains("before"));
         members.forEach(member -> disks.get(cluster.nodeOf(member)).leave(0));
         for (int i = 0; i < 6; i++) {
             leader.propose("x".repeat(200_000));
