@@ -82,7 +82,7 @@ class WatchQueuesIT {
                 List.of(),
                 warnings.keySet().stream()
                         .filter(kind -> AT_SHUTDOWN.stream().noneMatch(kind::startsWith) && !usual.containsKey(kind))
-                        .filter(kind -> warnings.get(kind) > RARE_WARNINGS || kind.contains("watch"))
+                        .filter(kind -> warnings.getOrDefault(kind, 0L) > RARE_WARNINGS || kind.contains("watch"))
                         .toList());
     }
 
