@@ -45,7 +45,9 @@ class PerformanceReportTest {
     @Test
     void theManualCitesEverySectionOfTheCheckedInPage() throws IOException {
         String manual = Files.readString(DOCS.resolve("performance.md"))
-                + Files.readString(DOCS.resolve("development/benchmarks.md"));
+                + Files.readString(DOCS.resolve("development/benchmarks.md"))
+                + Files.readString(DOCS.resolve("results/sizes-and-features.md"))
+                        .replace("](performance.md#", "](results/performance.md#");
         List<String> uncited = Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith("## "))
                 .map(line ->
