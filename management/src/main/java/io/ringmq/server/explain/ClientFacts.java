@@ -26,10 +26,13 @@ record ClientFacts(
         return count("consumeMessageBatchMaxSize");
     }
 
-    /** Returns whether the client has more messages than its threads can work on. */
+    /** Returns how many messages the client's threads can work on. */
+    long concurrency() {
+        return (long) count("PROP_THREADPOOL_CORE_SIZE") * batchSize();
+    }
+
     boolean hasBacklog() {
-        return buffers.queues().values().stream().mapToLong(Buffer::count).sum()
-                > (long) count("PROP_THREADPOOL_CORE_SIZE") * batchSize();
+        return buffers.queues().values().stream().mapToLong(Buffer::count).sum() > concurrency();
     }
 
     /** Returns the client's time. It can be early by the 20 s for which a pull waits. */

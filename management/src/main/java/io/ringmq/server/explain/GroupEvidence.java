@@ -80,6 +80,16 @@ final class GroupEvidence {
                     && !Objects.equals(facts.nextOffset(), facts.endOffset());
         }
 
+        /** Returns the time for which the queue has stood still while its present reader has had it. */
+        long stillWithReaderMs() {
+            return Math.min(facts.stillMs(), read == null ? 0 : read.sinceMs());
+        }
+
+        /** Returns whether each offset of the backlog has a message. */
+        boolean isDense() {
+            return facts.lag() >= facts.endOffset() - facts.offset();
+        }
+
         boolean isBehind() {
             return facts.lag() > 0 && lagMs() >= GroupFacts.BEHIND_MS;
         }

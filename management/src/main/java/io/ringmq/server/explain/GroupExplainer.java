@@ -236,21 +236,26 @@ public final class GroupExplainer {
         }
         boolean finishes = evidence.finishesMessages();
         boolean settled = evidence.joinedMs() >= GroupEvidence.SETTLE_MS;
-        Set<String> withGaps = evidence.queues().stream()
-                .map(Queue::facts)
-                .filter(queue -> queue.lag() < queue.endOffset() - queue.offset())
-                .map(QueueFacts::topic)
-                .collect(Collectors.toSet());
+        Map<List<?>, Queue> queues = new HashMap<>();
+        evidence.queues()
+                .forEach(queue -> queues.put(
+                        List.of(
+                                queue.ring(),
+                                queue.facts().topic(),
+                                queue.facts().queue()),
+                        queue));
         List<Draft> refined = new ArrayList<>();
         for (Draft draft : drafts) {
             Blocked blocked = openBlocker(draft);
             CompletableFuture<Optional<ClientFacts>> answer = blocked == null ? null : asked.get(blocked.client());
             ClientFacts client = answer == null ? null : answer.join().orElse(null);
+            Queue queue =
+                    blocked == null ? null : queues.get(List.of(blocked.ring(), blocked.topic(), blocked.queue()));
             refined.addAll(
-                    blocked == null || client == null
+                    blocked == null || client == null || queue == null
                             ? List.of(draft)
                             : new ListenerChecks(client, finishes, settled)
-                                    .refine(draft, blocked, !withGaps.contains(blocked.topic())));
+                                    .refine(draft, blocked, queue.isDense(), queue.stillWithReaderMs()));
         }
         return refined;
     }
@@ -309,9 +314,18 @@ public final class GroupExplainer {
             String unmoved = ListenerStacks.unmoved(
                     ListenerStacks.of(before, group, client, evidence.pops()),
                     ListenerStacks.of(after, group, client, evidence.pops()));
-            return Optional.of(new ClientFacts(info.properties(), ConsumerBuffers.decode(second.body()), unmoved));
+            return Optional.of(new ClientFacts(info.properties(), buffersOf(second), unmoved));
         } catch (MalformedBodyException unknownFormat) {
             return Optional.empty();
+        }
+    }
+
+    /** The thread dumps count even if the rest of a response has an unknown form. */
+    private static ConsumerBuffers buffersOf(Reply reply) {
+        try {
+            return ConsumerBuffers.decode(reply.body());
+        } catch (MalformedBodyException unknownFormat) {
+            return ConsumerBuffers.NONE;
         }
     }
 

@@ -13,14 +13,17 @@ import java.util.Set;
  * listener looks like one whose message hangs or fails.
  *
  * @param groupFinishes whether the ring has lately seen the group finish a message
- * @param settled whether the members have had their queues for longer than {@link #MAX_SUSPENSION_MS}
+ * @param settled whether the members have run long enough to count their rates
  */
 record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled) {
     /** The causes that a client can tell more about. */
     static final Set<Cause> OPEN = EnumSet.of(Cause.UNFINISHED_MESSAGE, Cause.ORDERED_BLOCKED, Cause.QUEUE_WAITS);
 
-    /** An ordered stock consumer repeats a failed message within 30 s. */
-    static final long MAX_SUSPENSION_MS = 35_000;
+    /** The most by which the {@linkplain ClientFacts#nowMs client's time} is early, with a margin. */
+    private static final long CLOCK_ERROR_MS = 25_000;
+
+    /** A slow client finishes fewer messages of a queue than this between two commits. */
+    private static final int MAX_UNCOMMITTED = 100;
 
     /** A few messages overtake each other in any pool of threads. */
     private static final int MANY_OVERTAKERS = 20;
@@ -29,14 +32,16 @@ record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled
      * Returns the findings that replace an {@linkplain #OPEN open} one. There are none if the queue waits for its turn.
      *
      * @param isDense whether each offset of the queue's backlog has a message
+     * @param stillMs how long the queue has stood still while this client has been reading it
      */
-    List<Draft> refine(Draft draft, Blocked message, boolean isDense) {
+    List<Draft> refine(Draft draft, Blocked message, boolean isDense, long stillMs) {
         Buffer buffer = client.bufferOf(message);
-        if (buffer != null && firstOffset(buffer) > message.offset() && works()) {
+        long ahead = buffer == null ? -1 : firstOffset(buffer) - message.offset();
+        if (ahead > 0 && ahead <= MAX_UNCOMMITTED && works()) {
             // The queue's turn has just come, and the commit follows.
             return List.of(draft.as(Cause.QUEUE_WAITS, null));
         }
-        if (buffer == null || firstOffset(buffer) != message.offset()) {
+        if (buffer == null || ahead != 0) {
             return List.of(byThreads(draft));
         }
         if (!Boolean.parseBoolean(client.properties().get("PROP_CONSUMEORDERLY"))) {
@@ -44,7 +49,8 @@ record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled
                     ? concurrent(draft, buffer)
                     : List.of(byThreads(draft));
         }
-        List<Draft> found = ordered(draft, buffer, client.buffers().failing().contains(message.topic()));
+        List<Draft> found =
+                ordered(draft, buffer, stillMs, client.buffers().failing().contains(message.topic()));
         return client.batchSize() > 1 && !found.isEmpty() && found.getFirst().cause() != Cause.QUEUE_WAITS
                 ? List.of(
                         found.getFirst(),
@@ -56,23 +62,23 @@ record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled
         return buffer.takenCount() > 0 ? buffer.takenOffset() : buffer.count() > 0 ? buffer.minOffset() : -1;
     }
 
-    private List<Draft> ordered(Draft draft, Buffer buffer, boolean topicFails) {
+    private List<Draft> ordered(Draft draft, Buffer buffer, long stillMs, boolean topicFails) {
         boolean inListener = buffer.takenCount() > 0;
         long takenMs = client.nowMs() - buffer.takenAtMs();
-        boolean isRecent = takenMs < MAX_SUSPENSION_MS;
         if (inListener && takenMs >= BEHIND_MS) {
             return List.of(
                     client.unmoved() == null
                             ? draft.as(Cause.ORDERED_BLOCKED, null)
                             : draft.as(Cause.LISTENER_HANGS, client.unmoved()));
         }
-        if (topicFails && (inListener || (isRecent && settled))) {
+        // A message that was taken after the last commit, and is back in the buffer, has failed.
+        if (inListener ? topicFails : takenMs + CLOCK_ERROR_MS < stillMs) {
             return List.of(draft.as(Cause.ORDERED_FAILS, null));
         }
-        if (!works() || (isRecent && client.unmoved() == null)) {
+        if (!works()) {
             return List.of(byThreads(draft));
         }
-        return isRecent ? List.of(draft.as(Cause.QUEUE_WAITS, null)) : List.of();
+        return inListener || takenMs < stillMs || !settled ? List.of(draft.as(Cause.QUEUE_WAITS, null)) : List.of();
     }
 
     /** The threads take the messages in the order of their arrival, so a message that hangs is overtaken, and one that waits is not. */
@@ -81,8 +87,10 @@ record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled
         if (overtakers >= MANY_OVERTAKERS && client.unmoved() != null) {
             return List.of(draft.as(Cause.LISTENER_HANGS, client.unmoved()));
         }
-        if (overtakers == 0 && buffer.count() > client.batchSize() && client.hasBacklog() && works()) {
-            return settled ? List.of() : List.of(draft.as(Cause.QUEUE_WAITS, null));
+        if (overtakers == 0 && client.hasBacklog() && works()) {
+            // Fewer messages could all hang.
+            boolean waits = settled && buffer.count() >= client.concurrency();
+            return waits ? List.of() : List.of(draft.as(Cause.QUEUE_WAITS, null));
         }
         return List.of(byThreads(draft));
     }

@@ -28,9 +28,12 @@ class ListenerChecksTest {
     private double failedPerSecond;
     private String filter = "*";
     private long takenAgoMs = 400_000;
+    private long stillMs = 390_000;
     private int taken;
     private long minOffset = 10;
+    private long maxOffset = 59;
     private int count = 50;
+    private int threads = 1;
 
     @Test
     void anOrderedQueueThatWaitsForItsTurnIsNoFinding() {
@@ -39,6 +42,32 @@ class ListenerChecksTest {
         assertEquals(List.of(), refine(ORDERED_BLOCKED), "the failures are those of another queue");
         finishedPerSecond = 0;
         assertEquals(List.of(LISTENER_HANGS), refine(ORDERED_BLOCKED));
+    }
+
+    @Test
+    void aQueueWhoseTurnHasJustEndedIsNotBlamedForTheFailuresOfAnother() {
+        failedPerSecond = 1;
+        stillMs = 22_000;
+        takenAgoMs = 26_000;
+        assertEquals(List.of(), refine(QUEUE_WAITS));
+        takenAgoMs = 6_000;
+        assertEquals(List.of(QUEUE_WAITS), refine(QUEUE_WAITS), "the client's time may be early");
+    }
+
+    @Test
+    void aFailedMessageIsNamedWhileItWaitsForItsNextAttempt() {
+        takenAgoMs = 200_000;
+        assertEquals(List.of(ORDERED_FAILS), refine(QUEUE_WAITS));
+    }
+
+    @Test
+    void aFewUnorderedMessagesMayAllHang() {
+        ordered = false;
+        threads = 20;
+        assertEquals(List.of(), refine(UNFINISHED_MESSAGE));
+        maxOffset = 11;
+        count = 2;
+        assertEquals(List.of(QUEUE_WAITS), refine(UNFINISHED_MESSAGE));
     }
 
     @Test
@@ -64,6 +93,7 @@ class ListenerChecksTest {
     @Test
     void aNewMemberOfAGroupThatWorksIsNotBlamed() {
         settled = false;
+        stillMs = 4_000;
         finishedPerSecond = 0;
         takenAgoMs = 5_000;
         assertEquals(List.of(QUEUE_WAITS), refine(ORDERED_BLOCKED));
@@ -75,6 +105,9 @@ class ListenerChecksTest {
     void aQueueThatHasJustMovedIsNotBlamed() {
         minOffset = 11;
         assertEquals(List.of(QUEUE_WAITS), refine(ORDERED_BLOCKED));
+        ordered = false;
+        minOffset = 5_000;
+        assertEquals(List.of(LISTENER_HANGS), refine(UNFINISHED_MESSAGE), "its commits do not arrive");
     }
 
     @Test
@@ -98,11 +131,13 @@ class ListenerChecksTest {
 
     private List<Cause> refine(Cause cause) {
         String json = """
-                {"mqTable":{{"brokerName":"ring-0","queueId":3,"topic":"orders"}:{"cachedMsgCount":%d,"cachedMsgMaxOffset":59,
+                {"mqTable":{{"brokerName":"ring-0","queueId":0,"topic":"orders"}:{"cachedMsgCount":500},
+                {"brokerName":"ring-0","queueId":3,"topic":"orders"}:{"cachedMsgCount":%d,"cachedMsgMaxOffset":%d,
                 "cachedMsgMinOffset":%d,"droped":false,"lastConsumeTimestamp":%d,"lastPullTimestamp":%d,"transactionMsgCount":%d,
                 "transactionMsgMinOffset":10}},"statusTable":{"orders":{"consumeFailedTPS":%s,"consumeOKTPS":%s}},
                 "subscriptionSet":[{"codeSet":[],"subString":"%s","topic":"orders"}]}""".formatted(
                         count,
+                        maxOffset,
                         minOffset + taken,
                         NOW_MS - takenAgoMs,
                         NOW_MS,
@@ -114,11 +149,13 @@ class ListenerChecksTest {
                 "PROP_CONSUMEORDERLY",
                 Boolean.toString(ordered),
                 "consumeMessageBatchMaxSize",
-                Integer.toString(batchSize));
+                Integer.toString(batchSize),
+                "PROP_THREADPOOL_CORE_SIZE",
+                Integer.toString(threads));
         ClientFacts client =
                 new ClientFacts(properties, ConsumerBuffers.decode(StandardCharsets.UTF_8.encode(json)), "a stack");
         return new ListenerChecks(client, true, settled)
-                .refine(cause.with(), MESSAGE, isDense).stream()
+                .refine(cause.with(), MESSAGE, isDense, stillMs).stream()
                         .map(Draft::cause)
                         .toList();
     }

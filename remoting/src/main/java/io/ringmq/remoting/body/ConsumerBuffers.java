@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
  */
 public record ConsumerBuffers(
         Map<MessageQueue, Buffer> queues, Set<String> finishing, Set<String> failing, Set<String> filtered) {
+    public static final ConsumerBuffers NONE = new ConsumerBuffers(Map.of(), Set.of(), Set.of(), Set.of());
+
     /**
      * The buffer of one queue. Times are by the client's clock.
      *
@@ -39,7 +41,7 @@ public record ConsumerBuffers(
      * @throws MalformedBodyException if it has another form
      */
     public static ConsumerBuffers decode(ByteBuffer json) {
-        return JsonIn.decodeWithObjectKeys("ConsumerRunningInfo", json, in -> read(in.withoutItemLimit()));
+        return JsonIn.decodeWithObjectKeys("ConsumerRunningInfo", json, ConsumerBuffers::read);
     }
 
     private static ConsumerBuffers read(JsonIn in) {

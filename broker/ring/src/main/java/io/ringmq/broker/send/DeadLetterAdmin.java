@@ -268,7 +268,7 @@ final class DeadLetterAdmin {
                 throw new RefusedException(
                         Reason.INVALID,
                         "group " + groupName
-                                + " pops in order, and so reads no retry topic; send the message to its topic again and dismiss the dead letter, or move the group back with 'ringmq group reset'");
+                                + " pops in order, and so reads no retry topic; send the message to its topic again and dismiss the dead letter, or move the group back with 'ringmq group reset'. If its consumers do not pop in order, change the group to unordered first");
             }
             int queues = topic.equals(TopicNames.retry(groupName)) ? Math.max(1, group.retryQueues()) : 1;
             requireUsable(targets.computeIfAbsent(topic, name -> topics.internal(call.caller(), name, queues)));
