@@ -3,7 +3,7 @@
 
 readonly ERROR_LINES_SHOWN=40
 
-# Prints one line for each module, batch of downloads, system test and failed test class.
+# Prints one line for each module, batch of downloads, system test that has run, and failed test class.
 print_progress() {
   local line downloads=0
   { grep -a --line-buffered -E '^\[INFO\] Building .*/[0-9]+\]$|Downloaded from |^\[[A-Z]+\] Tests run: .* -- in ' || true; } | while IFS= read -r line; do
@@ -17,8 +17,7 @@ print_progress() {
         [ $((downloads % 50)) -ne 0 ] || echo "    $downloads files downloaded"
         ;;
       "[ERROR] "*) echo "    ${line##*.} FAILED" ;;
-      "[INFO] "*IT) echo "    ${line##*.} passed" ;;
-      *IT) echo "    ${line##*.} has skipped tests" ;;
+      *IT) [[ $line =~ run:\ ([0-9]+),.*Skipped:\ ([0-9]+), ]] && [ "${BASH_REMATCH[1]}" = "${BASH_REMATCH[2]}" ] || echo "    ${line##*.} passed" ;;
     esac
   done
 }
