@@ -29,9 +29,6 @@ final class IndexPages {
     /** The heap of an unfinished page apart from its buffer. */
     private static final int OPEN_OVERHEAD_BYTES = 192;
 
-    /** Opening a scan costs about as much as this many lookups. */
-    private static final int MIN_SCANNED_PAGES = 4;
-
     private final StateStore store;
     private final SequencedMap<QueueId, IndexRecord.Writer> open = new LinkedHashMap<>(16, 0.75f, true);
     private long openBytes;
@@ -88,27 +85,6 @@ final class IndexPages {
             IndexRecord.decode(base, page, fromOffset - base, maxEntries, entries);
         }
         return page != null;
-    }
-
-    /** Like {@link #read}, but goes on in the following pages as far as none is missing, if that is cheaper than a lookup for each. */
-    boolean readOnward(int topicId, int queueId, long fromOffset, int maxEntries, List<QueueEntry> entries) {
-        if (!exist || maxEntries < MIN_SCANNED_PAGES * ENTRIES) {
-            return read(topicId, queueId, fromOffset, maxEntries, entries);
-        }
-        int before = entries.size();
-        KeyRange range = KeyRange.of(
-                IndexKeys.of(topicId, queueId, baseOf(fromOffset)),
-                IndexKeys.of(topicId, queueId, fromOffset + maxEntries));
-        store.scan(Family.QUEUE_PAGES, range, StateStore.Direction.ASCENDING, (key, page) -> {
-            long base = IndexKeys.offset(key);
-            int added = entries.size() - before;
-            boolean isNext = base == baseOf(fromOffset + added);
-            if (isNext) {
-                IndexRecord.decode(base, page, fromOffset + added - base, maxEntries - added, entries);
-            }
-            return isNext;
-        });
-        return entries.size() > before;
     }
 
     /** Deletes the pages that begin in a range of one queue's keys. */

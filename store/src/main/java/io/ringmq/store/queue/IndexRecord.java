@@ -1,10 +1,7 @@
 package io.ringmq.store.queue;
 
 import io.ringmq.store.state.StateStoreException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -171,12 +168,6 @@ final class IndexRecord {
     /** Reads from the array without a buffer, because a scan for a tag spends much of its time here. */
     private static final class Reader {
 
-        private static final VarHandle WORDS =
-                MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-
-        /** The seven bits of each byte that belong to the value. */
-        private static final long GROUPS = 0x7f7f7f7f7f7f7f7fL;
-
         private final byte[] record;
         private int position;
 
@@ -200,15 +191,6 @@ final class IndexRecord {
 
         long varint() {
             int at = position;
-            if (at + Long.BYTES <= record.length) {
-                // The lengths of varints vary at random, so a branch for each byte is often mispredicted.
-                long word = (long) WORDS.get(record, at);
-                long ends = ~word & ~GROUPS;
-                if (ends != 0) {
-                    position = at + Long.numberOfTrailingZeros(ends) / Byte.SIZE + 1;
-                    return Long.compress(word & (ends ^ (ends - 1)), GROUPS);
-                }
-            }
             long value = 0;
             for (int shift = 0; shift < Long.SIZE; shift += 7) {
                 byte group = record[at++];

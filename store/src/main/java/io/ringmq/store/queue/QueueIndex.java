@@ -38,7 +38,6 @@ public final class QueueIndex {
     private static final int MIN_TRIMMED_MESSAGES = 8;
 
     private static final int MAX_RANGES_PER_WRITE = 256;
-    private static final int MAX_PRESIZED_ENTRIES = 2_048;
 
     /** Where there is no page, a search reads this many entries at once when it has come so close. */
     private static final int SEARCH_BLOCK = 32;
@@ -283,12 +282,11 @@ public final class QueueIndex {
 
     /** Like {@link #read(int, int, long, int)}, for a caller that knows the end of the queue. That saves a reader near the end a lookup. */
     public List<QueueEntry> read(int topicId, int queueId, long fromOffset, int maxEntries, long endOffset) {
-        List<QueueEntry> entries =
-                new ArrayList<>(Math.clamp(Math.min(maxEntries, endOffset - fromOffset), 0, MAX_PRESIZED_ENTRIES));
+        List<QueueEntry> entries = new ArrayList<>(Math.clamp(maxEntries, 0, IndexPages.ENTRIES));
         while (fromOffset >= 0 && entries.size() < maxEntries) {
             long next = fromOffset + entries.size();
             if (next >= IndexPages.baseOf(endOffset)
-                    || !pages.readOnward(topicId, queueId, next, maxEntries - entries.size(), entries)) {
+                    || !pages.read(topicId, queueId, next, maxEntries - entries.size(), entries)) {
                 readRecords(topicId, queueId, fromOffset, maxEntries, entries);
                 break;
             }

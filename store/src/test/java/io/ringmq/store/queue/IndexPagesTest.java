@@ -78,7 +78,7 @@ class IndexPagesTest {
             index = random.nextInt(150) == 0 ? new QueueIndex(store) : index;
 
             long from = random.nextLong(end);
-            int count = 1 + random.nextInt(8 * PAGE);
+            int count = 1 + random.nextInt(3 * PAGE);
             assertEquals(entries(from, Math.min(end, from + count)), index.read(TOPIC, 0, from, count));
             assertEquals(entries(from, Math.min(end, from + count)), index.read(TOPIC, 0, from, count, end));
             long min = random.nextLong(from + 1);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class QueueScanner {
     private static final Logger LOG = LoggerFactory.getLogger(QueueScanner.class);
 
-    private static final int MAX_CHUNK_ENTRIES = 2_048;
+    private static final int MAX_CHUNK_ENTRIES = 1_024;
 
     /** A filter that needs only the index scans this many times more entries than one that reads messages. */
     private static final int INDEX_SCAN_FACTOR = 4;
