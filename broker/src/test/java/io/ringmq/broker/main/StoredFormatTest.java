@@ -244,11 +244,7 @@ class StoredFormatTest {
             List<QueueEntry> backlog = shared.read("backlog", 0, 4, MESSAGES);
             assertEquals(
                     IntStream.range(4, 10).mapToObj(number -> "body " + number).toList(),
-                    MessageLayout.readAll(stored.read(backlog)).stream()
-                            .map(message -> StandardCharsets.UTF_8
-                                    .decode(message.body())
-                                    .toString())
-                            .toList());
+                    bodies(state, stored, "backlog", 4));
             long position = backlog.get(0).physicalOffset();
             assertTrue(Objects.requireNonNull(shared.packs().from(position)).from() <= position);
             assertEquals(
@@ -280,6 +276,25 @@ class StoredFormatTest {
                             .map(RetentionCommand.Reader::group)
                             .toList());
         });
+    }
+
+    @Test
+    void readsThePagesMarksAndParkedMessagesOfFormat8() throws IOException {
+        read("data-format-8.zip", (state, stored) -> {
+            assertEquals(
+                    IntStream.range(0, MESSAGES)
+                            .mapToObj(number -> "body " + number)
+                            .toList(),
+                    bodies(state, stored, "paged", 0));
+            assertEquals(List.of("poison"), bodies(state, stored, "%DLQ%parking", 0));
+            assertEquals(Set.of("readers"), state.watched().groups());
+        });
+    }
+
+    private static List<String> bodies(RingParts state, StoredMessages stored, String topic, long fromOffset) {
+        return MessageLayout.readAll(stored.read(state.shared().read(topic, 0, fromOffset, MESSAGES))).stream()
+                .map(message -> StandardCharsets.UTF_8.decode(message.body()).toString())
+                .toList();
     }
 
     private static List<String> changes(RingParts state, StoredMessages stored, String topic, long fromOffset) {

@@ -55,6 +55,7 @@ class StoredFormatFixtureIT {
     private static final String ARCHIVE = "archive";
     private static final int QUEUES = 4;
     private static final int MESSAGES = 120;
+    private static final int PAGED_MESSAGES = 130;
 
     @Test
     void writesTheStoredFormatFixture() throws IOException {
@@ -69,6 +70,7 @@ class StoredFormatFixtureIT {
             LocalCluster cluster = harness.cluster();
             writeTopicsWithRetentions(cluster);
             writeBacklog(cluster);
+            writePage(cluster);
             writeRecordsOfRetention(cluster, "early");
             writeRowsThatOutlastTheLog(cluster);
             cluster.createTopic(TOPIC, QUEUES);
@@ -85,6 +87,7 @@ class StoredFormatFixtureIT {
             writeRecordsOfLiteTopics(cluster, "chats");
             restore(cluster);
             writeRecordsOfLiteTopics(cluster, "jobs");
+            writeParkedMessage(cluster);
             writeRecordsOfTheArchive(cluster);
             writeRecordsOfRetention(cluster, "late");
             // Do not flush, so that opening the data applies the records after the last snapshot.
@@ -218,6 +221,25 @@ class StoredFormatFixtureIT {
                 .nameservers(cluster.spec().namesrvAddress())
                 .timeout(TIMEOUT)
                 .build();
+    }
+
+    /** Fills a page of the queue index with messages that a group needs. */
+    private static void writePage(LocalCluster cluster) {
+        cluster.createTopic("paged", 1);
+        try (Admin admin = admin(cluster);
+                Producer producer = producer(cluster)) {
+            IntStream.range(0, PAGED_MESSAGES).forEach(number -> producer.send(Message.of("paged", "body " + number)));
+            admin.groups().create("paging");
+            admin.groups().reset("paging", "paged", ResetTarget.earliest());
+        }
+    }
+
+    private static void writeParkedMessage(LocalCluster cluster) {
+        CommandShell ringmq = CommandShell.of(cluster.spec().namesrvAddress());
+        ringmq.ok("topic create blocked --lite");
+        ringmq.ok("group create parking --lite blocked --wildcard");
+        ringmq.ok("produce blocked poison next --lite-topic chat");
+        ringmq.ok("group park parking blocked --ring ring-0 --queue 0 --offset 0 --yes");
     }
 
     /** Sends ten messages, of which a stopped group has finished four. */
