@@ -26,9 +26,20 @@ record ClientFacts(
         return count("consumeMessageBatchMaxSize");
     }
 
+    int threads() {
+        return count("PROP_THREADPOOL_CORE_SIZE");
+    }
+
+    /** Returns how many ordered listeners are at work. */
+    long orderedListeners() {
+        return buffers.queues().values().stream()
+                .filter(buffer -> buffer.takenCount() > 0)
+                .count();
+    }
+
     /** Returns how many messages the client's threads can work on. */
     long concurrency() {
-        return (long) count("PROP_THREADPOOL_CORE_SIZE") * batchSize();
+        return (long) threads() * batchSize();
     }
 
     boolean hasBacklog() {

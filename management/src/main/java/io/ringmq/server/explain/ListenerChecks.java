@@ -75,10 +75,11 @@ record ListenerChecks(ClientFacts client, boolean groupFinishes, boolean settled
         if (inListener ? topicFails : takenMs + CLOCK_ERROR_MS < stillMs) {
             return List.of(draft.as(Cause.ORDERED_FAILS, null));
         }
-        if (!works()) {
+        if (!works() || client.orderedListeners() == 0) {
             return List.of(byThreads(draft));
         }
-        return inListener || takenMs < stillMs || !settled ? List.of(draft.as(Cause.QUEUE_WAITS, null)) : List.of();
+        boolean waits = settled && !inListener && takenMs >= stillMs && client.orderedListeners() >= client.threads();
+        return waits ? List.of() : List.of(draft.as(Cause.QUEUE_WAITS, null));
     }
 
     /** The threads take the messages in the order of their arrival, so a message that hangs is overtaken, and one that waits is not. */

@@ -45,6 +45,12 @@ class ListenerChecksTest {
     }
 
     @Test
+    void noQueueWaitsForItsTurnWhileAThreadIsFree() {
+        threads = 2;
+        assertEquals(List.of(QUEUE_WAITS), refine(ORDERED_BLOCKED));
+    }
+
+    @Test
     void aQueueWhoseTurnHasJustEndedIsNotBlamedForTheFailuresOfAnother() {
         failedPerSecond = 1;
         stillMs = 22_000;
@@ -131,7 +137,7 @@ class ListenerChecksTest {
 
     private List<Cause> refine(Cause cause) {
         String json = """
-                {"mqTable":{{"brokerName":"ring-0","queueId":0,"topic":"orders"}:{"cachedMsgCount":500},
+                {"mqTable":{{"brokerName":"ring-0","queueId":0,"topic":"orders"}:{"cachedMsgCount":500,"transactionMsgCount":1},
                 {"brokerName":"ring-0","queueId":3,"topic":"orders"}:{"cachedMsgCount":%d,"cachedMsgMaxOffset":%d,
                 "cachedMsgMinOffset":%d,"droped":false,"lastConsumeTimestamp":%d,"lastPullTimestamp":%d,"transactionMsgCount":%d,
                 "transactionMsgMinOffset":10}},"statusTable":{"orders":{"consumeFailedTPS":%s,"consumeOKTPS":%s}},
