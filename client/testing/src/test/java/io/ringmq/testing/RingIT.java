@@ -81,6 +81,20 @@ class RingIT {
         }
     }
 
+    /** RocksDB is on this class path too, as it is on that of an application with RocketMQ's client or Kafka Streams. */
+    @Test
+    void aRingInThisJvmOutlivesAFlushOfItsState() throws InterruptedException {
+        try (TestRing ring = TestRing.start(RingOptions.DEFAULT.with("stateFlushIntervalMs", "1000"));
+                Producer producer = Producer.builder()
+                        .nameservers(ring.nameservers())
+                        .timeout(Duration.ofSeconds(30))
+                        .build()) {
+            producer.send(Message.of("flushed", "first"));
+            Thread.sleep(Duration.ofSeconds(4));
+            assertEquals("first", consumeOne(ring.nameservers(), "flushed"));
+        }
+    }
+
     @Test
     void explainsBadInput() {
         assertBadInputIsExplained(false);

@@ -33,6 +33,14 @@ final class FlushGuard extends AbstractEventListener {
         this.compactions = compactions;
     }
 
+    /**
+     * Returns whether RocksDB can call a listener. Its threads create the arguments from the classes of the system class loader, and an
+     * object of another copy of RocksDB crashes the JVM. Only rings for tests, whose data are temporary, and tools run in another loader.
+     */
+    static boolean isCallable() {
+        return ClassLoader.getSystemClassLoader().equals(RocksDB.class.getClassLoader());
+    }
+
     @Override
     public void onFlushBegin(RocksDB db, FlushJobInfo info) {
         try {

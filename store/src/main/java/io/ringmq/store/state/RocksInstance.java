@@ -368,7 +368,7 @@ final class RocksInstance implements AutoCloseable {
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(KEPT_INFO_LOGS)
                 .setSstFileManager(guard.compactions().files())
-                .setListeners(List.of(guard));
+                .setListeners(FlushGuard.isCallable() ? List.of(guard) : List.of());
     }
 
     /**
