@@ -135,6 +135,7 @@ class MonitoringIT {
                 .withBrokerKey("backupIntervalMs", "1000")
                 .withBrokerKey("zone", "zone-{node}")
                 .withBrokerKey("segmentBytes", "8MiB")
+                .withBrokerKey("minFreeDiskBytes", "256MiB")
                 .withBrokerKey("electionTimeoutMs", "1500");
     }
 
@@ -405,7 +406,7 @@ class MonitoringIT {
 
         void theDiskFills(Path disk) throws IOException {
             Files.createDirectories(spec.dataDir(0).resolve("ring-0/state/pack.new/in-the-way"));
-            long bytes = Files.getFileStore(disk).getUsableSpace() - (150 << 20);
+            long bytes = Files.getFileStore(disk).getUsableSpace() - (100 << 20);
             assertEquals("", Prometheus.run("fallocate", "-l", Long.toString(bytes), disk + "/filler"));
             fires("DiskFilling", "WritesRefused", "PacksFailing");
             until("health to name the packs", () -> says(0, "/health", "a pack cannot be written"));
