@@ -141,7 +141,8 @@ public final class FeaturesCommand implements Callable<Integer> {
             }
             failure = "a window had errors, or no messages";
         } catch (AwaitException e) {
-            failure = String.valueOf(e.getMessage());
+            // The results are published, so they name logs relative to the checkout.
+            failure = String.valueOf(e.getMessage()).replace(Path.of("").toAbsolutePath() + "/", "");
         }
         recorder.andThen(measured::add).accept(FeatureTable.failure(recorder.run(), row.label(), row.title(), failure));
         failures.add("FAILED " + row.title() + ": " + failure);
