@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -87,7 +88,7 @@ record BackupTool(String url, String secretKey, Distribution distribution) {
         return RestorePoints.read(store, all.getLast());
     }
 
-    /** Waits for a restore point that has everything up to now, in a ring under load. */
+    /** Waits until every ring has a restore point with everything up to now. The rings must be under load. */
     Instant awaitPoint() throws IOException {
         return awaitPoint(() -> {});
     }
@@ -108,9 +109,12 @@ record BackupTool(String url, String secretKey, Distribution distribution) {
 
     private static long lastPointMs(ObjectStore store) {
         try {
-            LogObject point =
-                    BackupId.list(store).isEmpty() ? null : newest(store).at(PointSelector.LATEST);
-            return point == null ? 0 : point.timeMs();
+            Map<String, Long> byRing = new HashMap<>();
+            for (BackupId backup : BackupId.list(store)) {
+                LogObject point = RestorePoints.read(store, backup).at(PointSelector.LATEST);
+                byRing.put(backup.ring(), point == null ? 0 : point.timeMs());
+            }
+            return byRing.values().stream().min(Long::compare).orElse(0L);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

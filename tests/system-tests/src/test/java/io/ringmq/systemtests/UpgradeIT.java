@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * The last release beside this one, under the load of the fault tests and with their checker. {@code -Dringmq.previous.COMMIT=CHECKOUT} names a
+ * The last release beside this one, in two rings with a backlog, a backup and an archive, under the load of the fault tests and with their checker. {@code -Dringmq.previous.COMMIT=CHECKOUT} names a
  * built checkout of it; without that it is built from this repository.
  */
 @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")
@@ -46,7 +47,10 @@ class UpgradeIT {
     void upgradesFromTheLastReleaseAndRollsBack() throws IOException, InterruptedException {
         Await await = new Await(Clock.systemUTC());
         ClusterSpec usual = ClusterSpec.defaults(ClusterHarness.directory("upgrade", await));
-        ClusterSpec spec = Ports.next(usual.withGrpc()
+        Path storeDir = Files.createDirectories(usual.dir().resolve("store"));
+        ClusterSpec spec = Ports.next(usual.withRings(2)
+                .withGrpc()
+                .withBrokerKey("backupUrl", new BackupTool(storeDir).url())
                 .withBrokerKey("segmentBytes", "8MiB")
                 // The load keeps its connections, so every stop drains for the whole time.
                 .withBrokerKey("stopDrainSec", "5")
@@ -54,23 +58,32 @@ class UpgradeIT {
         Path file = spec.dir().resolve("history.txt");
         try (LocalCluster old = LocalCluster.start(spec, lastRelease(), await);
                 LocalCluster current = LocalCluster.open(spec.dir(), Distribution.fromSystemProperty(), await)) {
+            UpgradedStore store = new UpgradedStore(current, storeDir);
+            List<UpgradedStore.Point> points = new ArrayList<>();
             try (HistoryFile history = new HistoryFile(file);
                     Workload load = Workload.start(
                             current, "upgrade", WorkloadOptions.light(), new Random(1), System::nanoTime, history)) {
                 load.addTables(WorkloadOptions.light(), new Random(2));
                 UpgradedBacklog backlog = new UpgradedBacklog(current);
-                Upgrade upgrade = new Upgrade(old, current, new AdminTool(current), load, backlog);
+                Upgrade upgrade = new Upgrade(old, current, new AdminTool(current), load, backlog, store);
+                points.add(store.archiveMore());
                 upgrade.mixed();
                 upgrade.upgradeAndRollBack();
                 upgrade.upgradePermanently();
+                points.add(store.archiveMore());
                 load.finish();
                 backlog.assertIsMoved();
+                store.assertIsReadFromTheArchive();
+                store.assertIsVerifiedBy(current.distribution());
             } finally {
                 current.killAll();
             }
             Report report = Checker.check(file);
             assertTrue(report.isClean(), report.toString());
             System.out.println(report);
+            for (UpgradedStore.Point point : points.reversed()) {
+                store.assertRestores(point);
+            }
             current.discard();
         }
     }
@@ -93,7 +106,12 @@ class UpgradeIT {
 
     /** Two views of the same cluster, which differ in the release that they start nodes with. */
     private record Upgrade(
-            LocalCluster old, LocalCluster current, AdminTool admin, Workload load, UpgradedBacklog backlog) {
+            LocalCluster old,
+            LocalCluster current,
+            AdminTool admin,
+            Workload load,
+            UpgradedBacklog backlog,
+            UpgradedStore store) {
         void mixed() throws IOException {
             lead(0);
             restart(2, current);
@@ -111,21 +129,27 @@ class UpgradeIT {
             assertTrue(outcome.err().contains(reason), outcome.toString());
         }
 
-        void upgradeAndRollBack() {
+        void upgradeAndRollBack() throws IOException {
             restartNameserver(current);
             List.of(0, 1).forEach(node -> restart(node, current));
             String advice = "; ringmq admin finalize raises it to " + LATEST_LEVEL;
             assertTrue(admin.run("status").out().contains("feature level " + LEVEL + advice + "\n"));
+            var _ = store.archiveMore();
             backlog.assertKeepsItsSegment();
             List.of(2, 1, 0).forEach(node -> restart(node, old));
             restartNameserver(old);
+            var _ = store.archiveMore();
+            store.assertIsVerifiedBy(old.distribution());
         }
 
         void upgradePermanently() {
             List.of(0, 1, 2).forEach(node -> restart(node, current));
             restartNameserver(current);
             assertTrue(admin.untilDone("finalize", "--yes").out().contains("ring-0 has"));
-            assertTrue(admin.run("status").out().contains("ring-0 has feature level " + LATEST_LEVEL + "\n"));
+            String status = admin.run("status").out();
+            for (String ring : current.spec().ringNames()) {
+                assertTrue(status.contains(ring + " has feature level " + LATEST_LEVEL + "\n"), status);
+            }
             assertHealthy();
             assertOldReleaseRefusesTheData();
         }
@@ -139,7 +163,9 @@ class UpgradeIT {
         }
 
         private void lead(int node) {
-            admin.untilDone("transfer-leader", "ring-0", "--to", current.spec().nodeName(node));
+            for (String ring : current.spec().ringNames()) {
+                admin.untilDone("transfer-leader", ring, "--to", current.spec().nodeName(node));
+            }
             assertHealthy();
         }
 
@@ -155,20 +181,22 @@ class UpgradeIT {
             assertHealthy();
         }
 
-        /** The node loses its disk, and the leader its first entries, so the node gets the leader's snapshot. */
+        /** The node loses its disk, and the leaders their first entries, so the node gets their snapshots. */
         private void copy(int node, LocalCluster release) throws IOException {
             current.terminate(node);
             long copies = copies(node);
             for (int snapshot = 0; snapshot < 2; snapshot++) {
                 awaitSends();
-                admin.untilDone("snapshot", "--node", current.spec().nodeName(current.awaitLeader(0)));
+                for (int ring = 0; ring < current.spec().rings(); ring++) {
+                    admin.untilDone("snapshot", "--node", current.spec().nodeName(current.awaitLeader(ring)));
+                }
             }
             current.wipe(node);
             release.startNode(node);
             admin.untilDone("remove", current.spec().raftAddress(node), "--yes");
             admin.untilDone("add", current.spec().raftAddress(node));
             assertHealthy();
-            assertTrue(copies(node) > copies, "it has caught up without a copy");
+            assertTrue(copies(node) >= copies + current.spec().rings(), "it has caught up without a copy");
         }
 
         private long copies(int node) throws IOException {
@@ -183,7 +211,7 @@ class UpgradeIT {
             current.await().until("more sends", TIMEOUT, () -> load.acknowledged() >= before + SENDS_OF_A_STEP);
         }
 
-        /** Checks that the ring serves, no node has exited, and all three have the same log and state. */
+        /** Checks that the rings serve, no node has exited, and all three have the same log and state. */
         private void assertHealthy() {
             load.awaitServed(TIMEOUT);
             awaitSends();

@@ -13,23 +13,25 @@ import io.ringmq.client.producer.Producer;
 import io.ringmq.client.reader.Reader;
 import io.ringmq.cluster.ClusterSpec;
 import io.ringmq.cluster.LocalCluster;
+import io.ringmq.remoting.body.MessageQueue;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The backlog of a stopped group, which an earlier release has written into the first segment of a ring. */
+/** The backlog of a stopped group, which an earlier release has written into the first segment of each ring. */
 final class UpgradedBacklog {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String TOPIC = "backlog";
     private static final String GROUP = "stopped";
     private static final Map<String, String> SHORT_LOG = Map.of("maxLogBytes", "16MiB");
     private static final List<String> KEYS =
-            IntStream.range(0, 200).mapToObj(number -> "key-" + number).toList();
+            IntStream.range(0, 200).mapToObj("key-%03d"::formatted).toList();
 
     private final LocalCluster cluster;
 
@@ -61,49 +63,61 @@ final class UpgradedBacklog {
 
     /** Reads the backlog, and commits nothing. */
     void assertComplete() {
-        List<String> read = new ArrayList<>();
+        assertCompleteIn(cluster);
+    }
+
+    static void assertCompleteIn(LocalCluster cluster) {
+        assertEquals(KEYS, keys(cluster, TOPIC));
+    }
+
+    /** Reads the keys of a topic, which must ascend in each queue, and returns them sorted. */
+    static List<String> keys(LocalCluster cluster, String topic) {
+        Map<MessageQueue, List<String>> read = new HashMap<>();
         try (Reader reader = Reader.builder()
                 .nameservers(cluster.spec().namesrvAddress())
-                .topic(TOPIC)
+                .topic(topic)
                 .startAt(StartPosition.EARLIEST)
                 .timeout(TIMEOUT)
                 .open()) {
-            cluster.await().until("the end of the backlog", TIMEOUT, () -> {
-                reader.poll(Duration.ofMillis(100)).forEach(message -> read.addAll(message.keys()));
+            cluster.await().until("the end of " + topic, TIMEOUT, () -> {
+                reader.poll(Duration.ofMillis(100))
+                        .forEach(message -> read.computeIfAbsent(message.queue(), _ -> new ArrayList<>())
+                                .addAll(message.keys()));
                 return reader.isAtEnd();
             });
         }
-        assertEquals(KEYS, read);
+        assertEquals(cluster.spec().rings(), read.size());
+        read.values().forEach(keys -> assertEquals(keys.stream().sorted().toList(), keys));
+        return read.values().stream().flatMap(List::stream).sorted().toList();
     }
 
     /** Checks that upgraded nodes, before {@code finalize}, neither delete the backlog nor move it into files that the way back would ignore. */
     void assertKeepsItsSegment() {
-        cluster.createTopic("filler", 1);
-        try (Admin admin = admin();
-                Producer producer = producer()) {
+        try (Admin admin = admin()) {
             admin.settings().change(SHORT_LOG);
             for (int snapshot = 0; snapshot < 3; snapshot++) {
-                IntStream.range(0, 20).forEach(any -> producer.send(Message.of("filler", new byte[1 << 20])));
+                ShortLog.fill(cluster);
                 new AdminTool(cluster).untilDone("snapshot");
             }
             assertFalse(cluster.await()
                     .holds(
                             Duration.ofSeconds(15),
-                            () -> nodes().anyMatch(node -> !hasFirstSegment(node) || hasPacks(node))));
+                            () -> nodes().anyMatch(node ->
+                                    rings().anyMatch(ring -> !hasFirstSegment(node, ring) || hasPacks(node, ring)))));
             admin.settings().reset(List.copyOf(SHORT_LOG.keySet()));
         }
     }
 
-    /** Lets a finalized ring release its log, and reads the backlog from the packs of each node. */
+    /** Lets the finalized rings release their logs, and reads the backlog from the packs of each node. */
     void assertIsMoved() {
         try (Admin admin = admin()) {
             admin.settings().change(SHORT_LOG);
             ShortLog.lose(cluster);
             AdminTool tool = new AdminTool(cluster);
             nodes().forEach(node -> {
-                assertTrue(!hasFirstSegment(node) && hasPacks(node));
-                tool.untilDone(
-                        "transfer-leader", "ring-0", "--to", cluster.spec().nodeName(node));
+                assertTrue(rings().allMatch(ring -> !hasFirstSegment(node, ring) && hasPacks(node, ring)));
+                rings().forEach(ring -> tool.untilDone(
+                        "transfer-leader", ring, "--to", cluster.spec().nodeName(node)));
                 assertComplete();
                 assertEquals(1, admin.messages().byKey(TOPIC, KEYS.get(0)).size());
             });
@@ -115,14 +129,18 @@ final class UpgradedBacklog {
         return IntStream.range(0, ClusterSpec.NODES);
     }
 
-    private boolean hasFirstSegment(int node) {
-        return Files.exists(cluster.spec().dataDir(node).resolve("ring-0/raft/commitlog/%020d".formatted(0)));
+    private Stream<String> rings() {
+        return cluster.spec().ringNames().stream();
     }
 
-    private boolean hasPacks(int node) {
+    private boolean hasFirstSegment(int node, String ring) {
+        return Files.exists(cluster.spec().dataDir(node).resolve("%s/raft/commitlog/%020d".formatted(ring, 0)));
+    }
+
+    private boolean hasPacks(int node, String ring) {
         return Stream.of(Objects.requireNonNull(cluster.spec()
                         .dataDir(node)
-                        .resolve("ring-0/state")
+                        .resolve(ring + "/state")
                         .toFile()
                         .list()))
                 .anyMatch(name -> name.endsWith(".pack"));
