@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.ringmq.store.commitlog.CommitLog;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -147,7 +148,11 @@ final class GroupLifecycle {
                     .transferLeadership(null)
                     .get(2L * options.timing().electionTimeoutMs(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Group {}: closing the leader without a successor", options.name(), e);
+            // This is usual when all nodes stop at once.
+            LOG.warn(
+                    "Group {}: closing the leader without a successor: {}",
+                    options.name(),
+                    Objects.requireNonNullElse(e.getCause(), e).toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
