@@ -19,6 +19,11 @@
   </properties>
 
   <dependencies>
+    <!-- The fork of RocksDB that RocketMQ's client 5.3 brings. It stands first, as it does in an application with that client. -->
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId><version>1.0.2</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The broker's largest dependency. All others are inside this JAR, where they cannot conflict with the application's libraries. -->
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>

@@ -2,8 +2,9 @@ package io.ringmq.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
+import java.net.JarURLConnection;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.rocksdb.RocksDB;
 
 /**
  * Provides the JARs of the servers. They are embedded in this module's JAR and unpacked once per JVM, which keeps their
@@ -37,7 +37,7 @@ final class ServerClasses {
                 Runtime.getRuntime()
                         .addShutdownHook(new Thread(() -> TempDirectories.delete(directory), "test-ring-classes-end"));
                 List<Path> jars = new ArrayList<>();
-                Path moduleLocation = origin(ServerClasses.class);
+                Path moduleLocation = moduleLocation();
                 if (Files.isDirectory(moduleLocation)) {
                     copy(moduleLocation.resolve(EMBEDDED_PATH), directory, jars);
                 } else {
@@ -45,7 +45,7 @@ final class ServerClasses {
                         copy(content.getPath(EMBEDDED_PATH), directory, jars);
                     }
                 }
-                jars.add(origin(RocksDB.class));
+                jars.add(rocksDb());
                 return List.copyOf(jars);
             } catch (IOException e) {
                 throw new UncheckedIOException("the servers of a ring for tests cannot be unpacked", e);
@@ -67,16 +67,30 @@ final class ServerClasses {
             }
         }
 
-        private static Path origin(Class<?> type) throws IOException {
-            CodeSource source = type.getProtectionDomain().getCodeSource();
+        private static Path moduleLocation() throws IOException {
+            CodeSource source = ServerClasses.class.getProtectionDomain().getCodeSource();
             if (source == null) {
-                throw new IOException("cannot determine where " + type + " was loaded from");
+                throw new IOException("cannot determine where ringmq-testing was loaded from");
             }
+            return path(source.getLocation());
+        }
+
+        /** Finds the JAR by its name, because RocketMQ's client can bring an older fork of RocksDB with the same classes. */
+        private static Path rocksDb() throws IOException {
+            URL found = ServerClasses.class
+                    .getClassLoader()
+                    .resources("org/rocksdb/RocksDB.class")
+                    .filter(url -> url.getPath().matches(".*rocksdbjni[^/]*\\.jar!/.*"))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("the class path lacks the JAR of org.rocksdb:rocksdbjni"));
+            return path(((JarURLConnection) found.openConnection()).getJarFileURL());
+        }
+
+        private static Path path(URL location) throws IOException {
             try {
-                URI location = source.getLocation().toURI();
-                return Path.of(location);
+                return Path.of(location.toURI());
             } catch (URISyntaxException | IllegalArgumentException e) {
-                throw new IOException(source.getLocation() + " is no file", e);
+                throw new IOException(location + " is no file", e);
             }
         }
     }
