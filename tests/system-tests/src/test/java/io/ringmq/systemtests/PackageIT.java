@@ -77,6 +77,8 @@ class PackageIT {
         assertThrows(IllegalStateException.class, () -> machine.shell("command -v java"));
         machine.shell(FROM_TARBALL);
         machine.shell("grep -x grpcPort=8081 /etc/ringmq/broker.properties");
+        machine.shell("sed -i 's/^bindAddress=127.0.0.1$/bindAddress=0.0.0.0/' /etc/ringmq/namesrv.properties\n"
+                + "echo accessControl=disabled >>/etc/ringmq/namesrv.properties");
         machine.shell("cat >/etc/ringmq/broker.properties <<END\n" + settings() + "\nEND\n"
                 + "echo 'RINGMQ_JAVA_OPTS=-Xmx256m -XX:TieredStopAtLevel=1' >/etc/ringmq/ringmq.env\n" + START);
         String flags = machine.shell("ringmq jcmd BrokerMain VM.flags");
