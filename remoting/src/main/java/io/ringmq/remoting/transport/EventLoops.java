@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Ticker;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup group;
     private final int threads;
     private final ProcessLimits limits;
+    private final Ticker pauseClock;
     private final AtomicLong connectionCount = new AtomicLong();
     private @Nullable PauseDetector pauses;
 
@@ -30,8 +32,14 @@ public final class EventLoops implements AutoCloseable {
 
     /** Creates loops whose servers and clients count against the given limits. */
     public EventLoops(String name, int threads, ProcessLimits limits) {
+        this(name, threads, limits, Ticker.systemTicker());
+    }
+
+    /** @param pauseClock the clock by which the {@link PauseDetector} measures */
+    EventLoops(String name, int threads, ProcessLimits limits, Ticker pauseClock) {
         this.threads = threads;
         this.limits = limits;
+        this.pauseClock = pauseClock;
         group = new MultiThreadIoEventLoopGroup(
                 threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
     }
@@ -50,8 +58,7 @@ public final class EventLoops implements AutoCloseable {
     /** Returns the detector of the process. The first call starts it, so that clients have none. */
     public synchronized PauseDetector pauses() {
         if (pauses == null) {
-            pauses = new PauseDetector(
-                    () -> TimeUnit.NANOSECONDS.toMillis(group.ticker().nanoTime()));
+            pauses = new PauseDetector(() -> TimeUnit.NANOSECONDS.toMillis(pauseClock.nanoTime()));
             var unused = group.scheduleWithFixedDelay(pauses::tick, 0, PauseDetector.TICK_MS, TimeUnit.MILLISECONDS);
         }
         return pauses;

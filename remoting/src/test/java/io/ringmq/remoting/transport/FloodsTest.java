@@ -38,7 +38,7 @@ class FloodsTest {
 
     private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     private final AtomicInteger slowlyServed = new AtomicInteger();
-    private final EventLoops loops = new EventLoops("test", 1);
+    private final EventLoops loops = TestLoops.ignoringPauses(1, ProcessLimits.DEFAULT);
     private final EventLoops clientLoops = new EventLoops("test-client", 1);
     private final HandlerTable handlers = HandlerTable.builder()
             .on(ECHO, Cost.EVENT_LOOP, FloodsTest::succeed)

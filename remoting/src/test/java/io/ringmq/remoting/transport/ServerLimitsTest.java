@@ -65,7 +65,7 @@ class ServerLimitsTest {
             TlsFiles.read(PEM.resolve("server.pem"), PEM.resolve("server.key"), PEM.resolve("authority.pem"));
 
     private final EventLoops loops =
-            new EventLoops("test", 2, new ProcessLimits(MAX_UNSENT_BYTES, MAX_WAITING_BYTES, 1 << 30, () -> FILES));
+            TestLoops.ignoringPauses(2, new ProcessLimits(MAX_UNSENT_BYTES, MAX_WAITING_BYTES, 1 << 30, () -> FILES));
     private final EventLoops clientLoops = new EventLoops("test-client", 1);
     private final RemotingClient client = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, clientLoops);
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -109,6 +109,7 @@ class ServerLimitsTest {
             var _ = threads.submit(() -> write(sender, frame, frame.length - 1));
         }
         until(() -> server.timesReached(ServerLimit.REQUEST_BYTES) > 0 && server.requestBytes() >= 8 * MIB);
+        loops.group().forEach(l -> l.execute(() -> LockSupport.parkNanos(2_300_000_000L))); // REPRO
         assertEquals(ResponseCode.SUCCESS, call(take(30_000)).code());
         assertTrue(server.requestBytes() <= MAX_REQUEST_BYTES);
     }

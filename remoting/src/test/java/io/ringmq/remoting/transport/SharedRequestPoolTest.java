@@ -32,7 +32,7 @@ class SharedRequestPoolTest {
                         Cost.EVENT_LOOP,
                         (request, responder) -> responder.reply(request.reply(ResponseCode.SUCCESS, null)))
                 .build();
-        try (EventLoops loops = new EventLoops("node", 1, limits);
+        try (EventLoops loops = TestLoops.ignoringPauses(1, limits);
                 RemotingServer leader = new RemotingServer(
                         ServerOptions.defaults("127.0.0.1", 0), handlers, ConnectionListener.NONE, loops);
                 RemotingClient follower = new RemotingClient(ClientOptions.defaults(), HandlerTable.EMPTY, loops)) {
