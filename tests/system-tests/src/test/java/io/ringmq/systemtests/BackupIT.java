@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class BackupIT {
     private static final Duration MAX_LOSS = Duration.ofSeconds(15);
+    private static final Pattern PENDING = Pattern.compile("(\\d+) messages? .* with a delay or an open transaction");
 
     @Test
     void aDestroyedRingIsRestored() throws IOException {
@@ -31,7 +34,7 @@ class BackupIT {
                 traffic.start();
                 Instant destroyed = destroyAfterAPoint(traffic, backup);
                 try (ClusterHarness harness = prepare("restored", backup, traffic)) {
-                    restoreTheLastPoint(harness, backup, traffic, destroyed);
+                    var _ = restoreTheLastPoint(harness, backup, traffic, destroyed);
                 }
             }
         }
@@ -60,12 +63,13 @@ class BackupIT {
                 Instant beforeDeletion;
                 List<String> messages;
                 try (ClusterHarness harness = prepare("restored", backup, traffic)) {
-                    restoreTheLastPoint(harness, backup, traffic, destroyed);
+                    Instant point = restoreTheLastPoint(harness, backup, traffic, destroyed);
                     CommandShell shell = shell(harness.cluster().spec());
                     messages = messages(shell, MixedTraffic.TOPIC);
                     var _ = backup.awaitPoint(() -> shell.ok("topic create marker"));
                     beforeDeletion = harness.cluster().await().clock().instant();
-                    deleteAndRestoreTheTopic(harness.cluster().spec(), backup, messages);
+                    deleteAndRestoreTheTopic(
+                            harness.cluster().spec(), backup, messages, traffic.interruptedTransactions(point));
                 }
                 assertEquals(ancestor, firstBackup(backup));
                 try (ClusterHarness harness = prepare("earlier", backup, traffic)) {
@@ -102,8 +106,8 @@ class BackupIT {
         return traffic.destroyCluster();
     }
 
-    /** Runs one command for each node, and checks the result. */
-    private static void restoreTheLastPoint(
+    /** Runs one command for each node, checks the result, and returns the time of the point. */
+    private static Instant restoreTheLastPoint(
             ClusterHarness harness, BackupTool backup, MixedTraffic traffic, Instant destroyed) throws IOException {
         LocalCluster cluster = harness.cluster();
         Instant point = backup.restore(cluster.spec());
@@ -116,10 +120,11 @@ class BackupIT {
         admin.untilDone("add", cluster.spec().raftAddress(1));
         admin.untilDone("add", cluster.spec().raftAddress(2));
         admin.untilDone("verify");
+        return point;
     }
 
-    private static void deleteAndRestoreTheTopic(ClusterSpec spec, BackupTool backup, List<String> messages)
-            throws IOException {
+    private static void deleteAndRestoreTheTopic(
+            ClusterSpec spec, BackupTool backup, List<String> messages, long maxOpenTransactions) throws IOException {
         CommandShell shell = shell(spec);
         shell.ok("topic delete " + MixedTraffic.TOPIC + " --yes");
         var _ = backup.awaitPoint(() -> shell.ok("topic create second-marker"));
@@ -131,8 +136,15 @@ class BackupIT {
                 .filter(each -> each.startsWith("left out:"))
                 .toList();
         if (!omissions.isEmpty()) {
-            // What was popped at the loss has become a retry if its invisible time has ended since.
-            assertTrue(omissions.stream().allMatch(each -> each.contains("the retries of")), restore::toString);
+            for (String omission : omissions) {
+                Matcher pending = PENDING.matcher(omission);
+                // What was popped at the loss has become a retry if its invisible time has ended since.
+                assertTrue(
+                        pending.find()
+                                ? Long.parseLong(pending.group(1)) <= maxOpenTransactions
+                                : omission.contains("the retries of"),
+                        restore::toString);
+            }
             restore = backup.run(spec.dir(), (line + " --allow-incomplete").split(" "));
         }
         restore.ok();

@@ -54,6 +54,9 @@ final class MixedTraffic implements AutoCloseable {
     /** The producer groups whose acknowledged transactions can still be open, and are committed by a check. */
     static final List<String> CHECKED_GROUPS = List.of("undecided", "stock-transaction");
 
+    /** The kinds of transactions that only their own call ends, because no checker decides them. */
+    private static final List<String> UNCHECKED_KINDS = List.of("committed", "aborted", "grpc-committed");
+
     private static final List<String> STOCK_KINDS =
             List.of("stock.sync", "stock.async", "stock.batch", "stock.ordered", "stock.transaction");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -294,6 +297,14 @@ final class MixedTraffic implements AutoCloseable {
 
     CallHistory writes() {
         return writes;
+    }
+
+    /** Returns how many transactions a restore point may have left open for good. */
+    long interruptedTransactions(Instant point) {
+        Set<String> ended = writes.required(point.toEpochMilli());
+        return writes.allowed(point.toEpochMilli()).stream()
+                .filter(id -> UNCHECKED_KINDS.contains(kind(id)) && !ended.contains(id))
+                .count();
     }
 
     /** Returns when a group began to commit or acknowledge each message, and when it had. */
