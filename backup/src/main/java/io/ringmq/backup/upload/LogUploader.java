@@ -129,9 +129,9 @@ final class LogUploader {
     private boolean awaitsSegment() {
         CommitLog log = destination.source().log();
         Range range = listing.lastRange();
-        return range != null
-                && range.end().endOffset() / log.segmentBytes() < log.endOffset() / log.segmentBytes()
-                && sinceMs(lastObjectAtMs) < 2 * destination.options().pollIntervalMs();
+        long uploaded = range == null ? 0 : range.end().endOffset();
+        return uploaded / log.segmentBytes() < log.endOffset() / log.segmentBytes()
+                && sinceMs(lastObjectAtMs) < destination.options().silenceMs();
     }
 
     private long sinceMs(long earlierMs) {

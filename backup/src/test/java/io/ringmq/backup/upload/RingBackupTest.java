@@ -77,6 +77,22 @@ class RingBackupTest {
         }
     }
 
+    /** The leader is the last member, so the first listings of the followers find nothing. */
+    @Test
+    void allReplicasMayFreeAFullSegmentSoonAfterAnyIdleTime() throws IOException {
+        for (int idleSeconds = 1; idleSeconds < 300; idleSeconds += 4) {
+            BackedUpRing idle = new BackedUpRing(1, null);
+            idle.elect(2);
+            idle.run(idleSeconds, 0);
+            idle.write(60_000);
+            idle.write(60_000);
+            idle.run(3, 0);
+            for (Member member : idle.members) {
+                assertEquals(1, member.backup.pendingOffset() >> 16, "after " + idleSeconds + " s");
+            }
+        }
+    }
+
     @Test
     void aLongLogIsSplitAndOnlyItsEndIsAPoint() throws IOException {
         for (int i = 0; i < FrameRange.MAX_BYTES / 60_000 + 10; i++) {
