@@ -2,6 +2,7 @@ package io.ringmq.broker.main;
 
 import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.budget.WriteGate;
+import io.ringmq.broker.retention.BackupHold;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -132,9 +133,6 @@ final class DiskSpace implements WriteGate {
     }
 
     private String remedy(String usual) {
-        return waitsForBackup.getAsBoolean()
-                ? "old log is kept until it is in the backup and the archive; mend the backup or the archive (ringmq admin status tells why it"
-                        + " fails), or set backupWhenDiskFull=gap"
-                : usual;
+        return waitsForBackup.getAsBoolean() ? BackupHold.REMEDY : usual;
     }
 }

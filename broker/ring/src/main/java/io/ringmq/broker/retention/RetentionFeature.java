@@ -274,6 +274,10 @@ public final class RetentionFeature implements Feature {
 
     private String refusalText(TopicStorage topic, DiskReport deciding) {
         String full = "the disks of ring " + ring.identity().ringName() + " are full";
+        // Deleting a backlog frees none of the log that has yet to be uploaded.
+        if (!deciding.hasForeignData() && limit.bytesAwaitingUpload() > storedBytes() / 2) {
+            return full + "; " + BackupHold.REMEDY;
+        }
         if (topic.heldBytes() < deciding.diskBytes() / BLAMED_DIVISOR) {
             return full + ", although topic " + topic.topic() + " holds little; "
                     + (deciding.hasForeignData()

@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ringmq.backup.store.Content;
 import io.ringmq.backup.store.MemoryObjectStore.Call;
+import io.ringmq.broker.budget.DiskUsage;
 import io.ringmq.broker.offset.GroupClient;
 import io.ringmq.broker.offset.InitialOffsets;
 import io.ringmq.broker.retention.BackupHold;
+import io.ringmq.broker.retention.RetentionFeature;
 import io.ringmq.broker.ring.TestRing;
 import io.ringmq.broker.state.GroupConfig;
 import io.ringmq.broker.state.Records;
@@ -166,6 +168,21 @@ class TopicRetentionTest {
         assertEquals(5, node.ring.view().firstInLog("t", 0));
         assertEquals(range(0, 5), node.pullAll("t", 0, "*"));
         assertNull(node.status().problem());
+    }
+
+    @Test
+    void aDiskThatIsFullOfUnarchivedLogIsNotBlamedOnABacklog() {
+        node.failStore();
+        node.put("t", "+ringmq.retention=30d");
+        node.send("t", 0, 100);
+        new GroupClient(node.ring, "billing").commit("t", 0, 0);
+        node.endSegment();
+        node.endSegment();
+        RetentionFeature retention = node.ring.ring().retention();
+        node.ring.disk = () -> new DiskUsage(retention.storedBytes(), 1_000);
+        node.timer.advance(60_000);
+
+        assertEquals("the disks of ring ring-0 are full; " + BackupHold.REMEDY, retention.refusal("t"));
     }
 
     @Test
