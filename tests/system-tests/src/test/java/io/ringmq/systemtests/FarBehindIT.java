@@ -57,6 +57,8 @@ class FarBehindIT {
     private void startsAndReads(ClusterHarness harness, String noon, List<String> recent) {
         LocalCluster cluster = harness.cluster();
         StockClient stock = harness.hosted(StockVersion.V5_5_0);
+        // Only a group that an operator has created leaves out the earlier messages by default.
+        var _ = stock.mqadmin(TIMEOUT, "updateSubGroup", "-c", "RingMQ", "-g", "behind-LAST");
         List<Long> read = messagesRead(cluster);
         EventLog first = new EventLog();
         EventLog since = new EventLog();
