@@ -179,7 +179,8 @@ run_server() {
   shift 2
   set_words "$@"
   # If the specified archive is missing, the JVM uses no archive at all, not even its default one.
-  [ ! -f "$archive" ] || server_command=(java "-XX:SharedArchiveFile=$archive" "${server_command[@]:1}")
+  # With an archive and --enable-native-access it logs an error, although it loads the classes from the archive.
+  [ ! -f "$archive" ] || server_command=(java "-XX:SharedArchiveFile=$archive" -Xlog:cds=off "${server_command[@]:1}")
   export RINGMQ_WORKING_DIR=$RINGMQ_CALLER_DIR
   exec "${server_command[@]}" ${words[@]+"${words[@]}"}
 }

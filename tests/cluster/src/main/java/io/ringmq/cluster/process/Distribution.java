@@ -112,9 +112,12 @@ public record Distribution(Path home) {
                 home.resolve("tests/system-tests").resolve("target/archives").resolve(name + ".jsa"));
     }
 
-    /** A JVM that does not find its configured archive would use none at all, not even the default one. */
+    /**
+     * A JVM that does not find its configured archive would use none at all, not even the default one. With an archive and
+     * {@code --enable-native-access} it logs an error, although it loads the classes from the archive.
+     */
     private static List<String> archive(Path file) {
-        return Files.exists(file) ? List.of("-XX:SharedArchiveFile=" + file) : List.of();
+        return Files.exists(file) ? List.of("-XX:SharedArchiveFile=" + file, "-Xlog:cds=off") : List.of();
     }
 
     /** The command {@code ringmq}. */
