@@ -172,7 +172,8 @@ record ExplanationsWalk(Chromium chromium, GuardedNode node) {
         tab.follow("Overview");
         tab.follow("Check the cluster");
         tab.sees("ringmq backup --help");
-        tab.sees("ringmq group explain billing");
+        tab.sees("hangs: it has not finished message");
+        tab.sees("ringmq consume orders --queue");
         tab.inspect("doctor");
         Download bundle = tab.page().waitForDownload(() -> tab.follow("Download the bundle"));
         assertEquals("ringmq-doctor.zip", bundle.suggestedFilename());
