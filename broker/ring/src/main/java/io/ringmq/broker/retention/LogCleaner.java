@@ -136,10 +136,10 @@ final class LogCleaner {
                 : segments.isPending() && own.watermark() != Watermark.NONE ? POLL_MS : IDLE;
     }
 
-    /** Producers have priority while the disk has room. */
+    /** Producers have priority while the disk has room. A move stops yielding first, because it may free nothing until a whole backlog is moved. */
     private long pauseFactor() {
         DiskWatch.Reading reading = disk.reading();
-        if (reading.isUrgent()) {
+        if (reading.isUrgent() || (work == Work.MOVE && reading.watermark() != Watermark.NONE)) {
             return 0;
         }
         if (reading.bytesPerSecond() < QUIET_BYTES_PER_SECOND) {
