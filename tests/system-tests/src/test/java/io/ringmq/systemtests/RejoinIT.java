@@ -128,14 +128,14 @@ class RejoinIT {
         for (int sent = 0; sent < mebibytes; sent++) {
             IntStream.range(0, MESSAGES_OF_A_MIB).forEach(any -> producer.send(message("clicks")));
             grpc.admin().groups().reset("readers", "clicks", ResetTarget.latest());
-            grpc.cluster().await().pause(BETWEEN_MEBIBYTES.dividedBy(6));
+            grpc.cluster().await().pause(BETWEEN_MEBIBYTES.dividedBy(3));
         }
     }
 
     private void sendClicksUntil(GrpcCluster grpc, Producer producer, BooleanSupplier condition) {
         grpc.cluster().await().until("the copy", TIMEOUT, () -> {
             sendClicks(grpc, producer, 1);
-            grpc.cluster().await().pause(BETWEEN_MEBIBYTES.dividedBy(2));
+            grpc.cluster().await().pause(BETWEEN_MEBIBYTES.dividedBy(3));
             return condition.getAsBoolean();
         });
     }
