@@ -100,23 +100,28 @@ class MillionLiteTopicsIT {
             send(from, from + CLIENTS * CHURNED, MillionLiteTopicsIT::lite);
             subscribe("remove", round * CHURNED, CHURNED);
             subscribe("add", round * CHURNED + PER_CLIENT, CHURNED);
-            long received = IntStream.range(0, CLIENTS)
-                    .parallel()
-                    .mapToLong(this::drain)
-                    .sum();
-            assertEquals((long) CLIENTS * (round == 0 ? PER_CLIENT : CHURNED), received);
+            assertEquals((long) CLIENTS * (round == 0 ? PER_CLIENT : CHURNED), drain());
         });
     }
 
-    private long drain(int client) {
+    /** The clients take turns, because the ring drops the subscriptions of one that is silent for three minutes. */
+    private long drain() {
         long received = 0;
-        List<ReceiptHandle> batch;
+        long before;
         do {
-            batch = consumers.receive("client-" + client, TIMEOUT);
-            batch.forEach(consumers::acknowledge);
-            received += batch.size();
-        } while (!batch.isEmpty());
+            before = received;
+            received += IntStream.range(0, CLIENTS)
+                    .parallel()
+                    .map(this::consumeBatch)
+                    .sum();
+        } while (received > before);
         return received;
+    }
+
+    private int consumeBatch(int client) {
+        List<ReceiptHandle> batch = consumers.receive("client-" + client, TIMEOUT);
+        batch.forEach(consumers::acknowledge);
+        return batch.size();
     }
 
     private void subscribe(String kind, int from, int count) {
