@@ -2,6 +2,7 @@ package io.ringmq.systemtests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.CpuTime;
@@ -46,9 +47,11 @@ class HttpRateIT {
         try (ClusterHarness harness = start("http-rate")) {
             LocalCluster cluster = harness.cluster();
             cluster.createTopic("t", 8);
+            ApiClient api = new ApiClient(cluster, cluster.awaitLeader(0));
+            // A console may learn of the first leader a second late.
+            var _ = api.get("topic?name=t");
             long sent =
                     load(cluster, 8, "POST", "actions/send", "{\"topic\":\"t\",\"body\":\"" + "x".repeat(1024) + "\"}");
-            ApiClient api = new ApiClient(cluster, 0);
             assertEquals(sent, api.get("topic?name=t").at("/topic/messages").asLong());
             String read = "messages/by-position?topic=t&ring=ring-0&queue=0&offset=0&limit=32";
             assertEquals(32, api.get(read).path("items").size());
@@ -93,10 +96,14 @@ class HttpRateIT {
             long count = 0;
             do {
                 socket.getOutputStream().write(request);
-                assertEquals("HTTP/1.1 200 OK", in.readLine());
+                String status = in.readLine();
                 long length = 0;
                 for (String header = in.readLine(); !header.isEmpty(); header = in.readLine()) {
                     length = header.startsWith("content-length: ") ? Long.parseLong(header.split(" ", 2)[1]) : length;
+                }
+                if (!"HTTP/1.1 200 OK".equals(status)) {
+                    char[] body = new char[(int) length];
+                    fail(status + ": " + new String(body, 0, in.read(body)));
                 }
                 assertEquals(length, in.skip(length));
                 count++;

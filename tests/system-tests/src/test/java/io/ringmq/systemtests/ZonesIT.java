@@ -32,12 +32,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Consumers with default settings in the zone of the second node, and the same without zones. They miss nothing when nodes are killed.
  * Prints their latencies and pauses, for docs/how-to/zones.md.
  */
 @LongRun
+@Isolated
 class ZonesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String TOPIC = "zoned";
@@ -120,8 +122,10 @@ class ZonesIT {
 
     private void load(ClusterHarness harness) {
         LocalCluster cluster = harness.cluster();
-        lead(cluster);
+        // While the nodes start, the first leader may stall and lose its term.
         cluster.createTopic(TOPIC, 1);
+        await.until("a healthy ring", TIMEOUT, cluster::isHealthy);
+        lead(cluster);
         String nameserver = cluster.spec().namesrvAddress();
         for (StockVersion version : StockVersion.values()) {
             for (String kind : List.of("Push", "Orderly", "LitePull")) {
