@@ -77,6 +77,11 @@ final class Needs {
             }
             return latest;
         }
+
+        /** Ends the reuse, after a change that leaves the revision as it is. */
+        synchronized void invalidate() {
+            latest = null;
+        }
     }
 
     Needs(Sources sources) {

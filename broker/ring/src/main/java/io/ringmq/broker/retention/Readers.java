@@ -2,6 +2,7 @@ package io.ringmq.broker.retention;
 
 import io.ringmq.broker.group.ConsumerGroups;
 import io.ringmq.broker.group.ConsumerProfile;
+import io.ringmq.broker.proposal.DeadlineScheduler.Round;
 import io.ringmq.broker.state.RetentionCommand.NoteReaders;
 import io.ringmq.broker.state.RetentionCommand.Reader;
 import io.ringmq.broker.state.SharedState;
@@ -32,7 +33,7 @@ final class Readers {
     private final SharedState view;
     private final ConsumerGroups consumers;
 
-    /** What heartbeats have reported since the last call of {@link #arrivals}, up to about {@link #MAX_READERS}. */
+    /** What heartbeats have reported and the state may still lack, up to about {@link #MAX_READERS}. */
     private final Set<Subscriber> recent = ConcurrentHashMap.newKeySet();
 
     private record Subscriber(String group, String topic, boolean broadcasts) {
@@ -54,13 +55,17 @@ final class Readers {
                 .forEach(recent::add);
     }
 
-    /** Returns the record that adds the readers of recent heartbeats, which may have left already, or null if there are none. */
+    /** Returns the round that adds the readers of recent heartbeats, which may have left already, or null if there are none. */
     @Nullable
-    NoteReaders arrivals(long endOfFullSegments) {
+    Round arrivals(long endOfFullSegments) {
         List<Subscriber> subscribers = List.copyOf(recent);
-        subscribers.forEach(recent::remove);
         Set<Reader> added = readers(subscribers.stream(), endOfFullSegments);
-        return added.isEmpty() ? null : note(view.retention().readers(), added, List.of());
+        NoteReaders note = added.isEmpty() ? null : note(view.retention().readers(), added, List.of());
+        if (note == null) {
+            subscribers.forEach(recent::remove);
+            return null;
+        }
+        return new Round(List.of(note.toRecord()), _ -> subscribers.forEach(recent::remove));
     }
 
     /** Returns the record that brings the state up to date, or null if it is. */

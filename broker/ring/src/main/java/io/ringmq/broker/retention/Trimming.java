@@ -51,6 +51,7 @@ final class Trimming implements DeadlineScheduler.Source {
     private final RingClock clock;
     private final Readers readers;
     private @Nullable Walk walk;
+    private boolean notedArrivals;
     private long endedMs = Long.MIN_VALUE / 2;
     private long tookMs;
     private long lastEntryMs = Long.MIN_VALUE / 2;
@@ -92,6 +93,16 @@ final class Trimming implements DeadlineScheduler.Source {
         RingDisks now = disks.get();
         Release state = view.retention().release();
         Release goal = rules.bySize(now.all());
+        // New readers go first, because the walk would miss one that has left already. They take at most every second
+        // round.
+        DeadlineScheduler.Round arrivals = notedArrivals ? null : readers.arrivals(goal.fullBefore());
+        if (notedArrivals) {
+            needs.invalidate();
+        }
+        notedArrivals = arrivals != null;
+        if (arrivals != null) {
+            return arrivals;
+        }
         boolean isActive = view.retention().isActive();
         boolean releasesMore =
                 isActive && (goal.releasedBefore() > state.releasedBefore() || goal.agedBefore() > state.agedBefore());
@@ -105,7 +116,6 @@ final class Trimming implements DeadlineScheduler.Source {
             end(walk, now, records);
             walk = null;
         }
-        Stream.ofNullable(readers.arrivals(goal.fullBefore())).forEach(records::add);
         if (isActive && !next.equals(state)) {
             records.add(next);
         } else if (nowMs - lastEntryMs >= ENTRY_INTERVAL_MS
