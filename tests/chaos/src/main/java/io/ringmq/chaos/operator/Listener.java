@@ -18,13 +18,22 @@ final class Listener implements AutoCloseable {
     private final PushConsumer consumer;
 
     Listener(Group group, Site site) {
+        this(group, site, StartPosition.EARLIEST);
+    }
+
+    /** Connects a broadcasting group and leaves again. With this position, unlike the earliest, the start waits for the rings. */
+    static void connectOnce(Group group, Site site) {
+        new Listener(group, site, StartPosition.LATEST).close();
+    }
+
+    private Listener(Group group, Site site, StartPosition position) {
         this.group = group;
         this.site = site;
         PushConsumerBuilder builder = PushConsumer.builder()
                 .nameservers(site.spec().namesrvAddress())
                 .group(group.name())
                 .subscribe(group.topic(), "*")
-                .startAt(StartPosition.EARLIEST)
+                .startAt(position)
                 .threads(1)
                 .listener(message -> {
                     if (consumes.join()) {

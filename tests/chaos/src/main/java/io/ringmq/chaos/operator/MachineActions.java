@@ -71,7 +71,7 @@ final class MachineActions {
         for (Group group : backlogs.groups()) {
             if (group.kind() == Group.Kind.BROADCAST) {
                 // A ring keeps messages only for a broadcasting group that has connected to it.
-                new Listener(group, site).close();
+                Listener.connectOnce(group, site);
             } else if (group.kind() == Group.Kind.POP && dice.oneIn(2)) {
                 applications.consumeSome(group);
             } else if (group.topic().equals(topic) && dice.oneIn(2)) {
