@@ -88,7 +88,11 @@ final class ProcessServer implements ServerHandle {
 
     @Override
     public void close() {
-        process.destroyForcibly();
-        process.onExit().join();
+        try {
+            // Process.onExit needs the common pool, which the application's tests may have blocked.
+            process.destroyForcibly().waitFor();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
