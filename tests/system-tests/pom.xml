@@ -148,8 +148,9 @@
         <!-- After package, because the tests start the jars of the other modules. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Without the optimizing compiler, the default code cache is only 48 MiB. -->
-          <argLine>-XX:TieredStopAtLevel=${test.compilerLevel} -XX:ReservedCodeCacheSize=240m ${test.options}</argLine>
+          <!-- Without the optimizing compiler, the default code cache is only 48 MiB. On two processors the common pool has
+               one thread by default, and a test that blocks it would keep all others from seeing that a process has ended. -->
+          <argLine>-XX:TieredStopAtLevel=${test.compilerLevel} -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=32 ${test.options}</argLine>
           <systemPropertyVariables>
             <ringmq.home>${maven.multiModuleProjectDirectory}</ringmq.home>
             <ringmq.cluster.dir>${project.build.directory}/clusters</ringmq.cluster.dir>
