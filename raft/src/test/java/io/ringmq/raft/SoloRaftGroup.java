@@ -2,6 +2,7 @@ package io.ringmq.raft;
 
 import io.ringmq.raft.GroupMembership.MembershipView;
 import io.ringmq.raft.LogApplier.CommittedEntry;
+import io.ringmq.raft.ProposalException.BusyException;
 import io.ringmq.raft.ProposalException.NotLeaderException;
 import io.ringmq.raft.ProposalException.OutcomeUnknownException;
 import io.ringmq.raft.ProposalException.TooLargeException;
@@ -65,6 +66,7 @@ public final class SoloRaftGroup implements RaftGroup {
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
     private volatile boolean losesNextResult;
+    private volatile boolean isBusyOnce;
     private volatile boolean deposed;
     private @Nullable Runnable first;
     private List<FrameSource> replicas = List.of();
@@ -129,6 +131,11 @@ public final class SoloRaftGroup implements RaftGroup {
             callback.rejected(new NotLeaderException(name, null));
             return;
         }
+        if (isBusyOnce) {
+            isBusyOnce = false;
+            callback.rejected(new BusyException("too many proposals wait"));
+            return;
+        }
         Runnable before = first;
         first = null;
         if (before != null) {
@@ -152,6 +159,11 @@ public final class SoloRaftGroup implements RaftGroup {
         } else {
             callback.applied(results);
         }
+    }
+
+    /** Rejects the next proposal, like a leader that has too many. */
+    public void rejectNextProposal() {
+        isBusyOnce = true;
     }
 
     /** Makes the next proposal report an unknown outcome although it is applied. */

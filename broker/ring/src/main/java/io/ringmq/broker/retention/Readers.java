@@ -22,19 +22,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups that read a topic without having offsets in it: those that broadcast, and those that have finished nothing yet. The ring
- * records them, so that their messages stay when they disconnect or the leader changes. Thread-safe.
+ * records them, so that their messages stay when they disconnect or the leader changes. Any thread may report heartbeats, and one at a time may call the other methods.
  */
 final class Readers {
     /** The most readers in the state. Further ones count only while they are connected. */
     static final int MAX_READERS = 10_000;
 
-    private static final int MAX_CHANGES = 500;
+    /** The most readers that one record adds, and the most that it removes. */
+    static final int MAX_CHANGES = 500;
+
+    /** The time for which a heartbeat waits for the creation of its group. */
+    private static final long CREATION_MS = 10_000;
 
     private final SharedState view;
     private final ConsumerGroups consumers;
 
-    /** What heartbeats have reported and the state may still lack, up to about {@link #MAX_READERS}. */
-    private final Set<Subscriber> recent = ConcurrentHashMap.newKeySet();
+    /** What heartbeats have reported and when, up to about {@link #MAX_READERS}. */
+    private final Map<Subscriber, Long> recent = new ConcurrentHashMap<>();
+
+    /** What has been collected from them, and the state may still lack. */
+    private volatile List<Subscriber> pending = List.of();
 
     private record Subscriber(String group, String topic, boolean broadcasts) {
         static Stream<Subscriber> of(String group, ConsumerProfile profile) {
@@ -49,23 +56,35 @@ final class Readers {
     }
 
     /** Notes a heartbeat, without blocking. */
-    void subscribed(String group, ConsumerProfile profile) {
+    void subscribed(String group, ConsumerProfile profile, long nowMs) {
         Subscriber.of(group, profile)
                 .filter(subscriber -> recent.size() < MAX_READERS && view.find(subscriber.topic) != null)
-                .forEach(recent::add);
+                .forEach(subscriber -> recent.put(subscriber, nowMs));
     }
 
-    /** Returns the round that adds the readers of recent heartbeats, which may have left already, or null if there are none. */
+    /** Hands the recent heartbeats to {@link #arrivals}, which must have finished the earlier ones. */
+    void collect(long nowMs) {
+        pending = recent.entrySet().stream()
+                .filter(each -> view.group(each.getKey().group) != null || nowMs - each.getValue() > CREATION_MS)
+                .map(Map.Entry::getKey)
+                .toList();
+        pending.forEach(recent::remove);
+    }
+
+    /** Returns the next round that adds collected readers, which may have left already, or null once the state has them all. */
     @Nullable
     Round arrivals(long endOfFullSegments) {
-        List<Subscriber> subscribers = List.copyOf(recent);
-        Set<Reader> added = readers(subscribers.stream(), endOfFullSegments);
-        NoteReaders note = added.isEmpty() ? null : note(view.retention().readers(), added, List.of());
-        if (note == null) {
-            subscribers.forEach(recent::remove);
-            return null;
+        while (!pending.isEmpty()) {
+            List<Subscriber> all = pending;
+            List<Subscriber> rest = all.subList(Math.min(MAX_CHANGES, all.size()), all.size());
+            Set<Reader> added = readers(all.stream().limit(MAX_CHANGES), endOfFullSegments);
+            NoteReaders note = added.isEmpty() ? null : note(view.retention().readers(), added, List.of());
+            if (note != null) {
+                return new Round(List.of(note.toRecord()), _ -> pending = rest);
+            }
+            pending = rest;
         }
-        return new Round(List.of(note.toRecord()), _ -> subscribers.forEach(recent::remove));
+        return null;
     }
 
     /** Returns the record that brings the state up to date, or null if it is. */

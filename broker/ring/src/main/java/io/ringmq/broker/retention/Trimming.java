@@ -51,7 +51,7 @@ final class Trimming implements DeadlineScheduler.Source {
     private final RingClock clock;
     private final Readers readers;
     private @Nullable Walk walk;
-    private boolean notedArrivals;
+    private boolean recordsReaders;
     private long endedMs = Long.MIN_VALUE / 2;
     private long tookMs;
     private long lastEntryMs = Long.MIN_VALUE / 2;
@@ -75,7 +75,7 @@ final class Trimming implements DeadlineScheduler.Source {
     /** See {@link Readers#subscribed}. Any thread may call this. */
     void subscribed(String group, ConsumerProfile profile) {
         if (view.retention().isActive()) {
-            readers.subscribed(group, profile);
+            readers.subscribed(group, profile, clock.millis());
         }
     }
 
@@ -93,13 +93,8 @@ final class Trimming implements DeadlineScheduler.Source {
         RingDisks now = disks.get();
         Release state = view.retention().release();
         Release goal = rules.bySize(now.all());
-        // New readers go first, because the walk would miss one that has left already. They take at most every second
-        // round.
-        DeadlineScheduler.Round arrivals = notedArrivals ? null : readers.arrivals(goal.fullBefore());
-        if (notedArrivals) {
-            needs.invalidate();
-        }
-        notedArrivals = arrivals != null;
+        // New readers go first, because the walk would miss one that has left already.
+        DeadlineScheduler.Round arrivals = arrivals(nowMs, goal);
         if (arrivals != null) {
             return arrivals;
         }
@@ -126,6 +121,18 @@ final class Trimming implements DeadlineScheduler.Source {
         earliestMs = walk == null ? Long.MAX_VALUE : nowMs;
         return new DeadlineScheduler.Round(
                 records.stream().map(StateCommand::toRecord).toList(), results -> {});
+    }
+
+    /** Heartbeats that arrive while readers are being recorded wait until the walk has taken a step, so they cannot hold it up. */
+    private DeadlineScheduler.@Nullable Round arrivals(long nowMs, Release goal) {
+        if (recordsReaders) {
+            needs.invalidate();
+        } else {
+            readers.collect(nowMs);
+        }
+        DeadlineScheduler.Round round = readers.arrivals(goal.fullBefore());
+        recordsReaders = round != null;
+        return round;
     }
 
     /** The fuller a disk is, the more of its time the leader spends on walks. */

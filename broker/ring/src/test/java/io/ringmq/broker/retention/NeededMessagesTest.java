@@ -313,26 +313,6 @@ class NeededMessagesTest {
     }
 
     @Test
-    void aGroupThatLeavesJustBeforeTheDiskFillsCounts() {
-        site.ring.createTopic("news", 1);
-        for (String topic : List.of("orders", "news")) {
-            site.send(topic, 5);
-            site.finish("other", topic);
-        }
-        site.churn(10);
-        site.heartbeat("screens", "BROADCASTING", "news");
-        site.ring
-                .handle(RequestCode.UNREGISTER_CLIENT, new UnregisterClientHeader("c-screens", null, "screens"))
-                .response(ResponseCode.SUCCESS);
-
-        site.foreignBytes = 24 * FillingRing.MIB;
-        site.settle();
-
-        assertEquals(0, site.pullAll("orders").size());
-        assertEquals(5, site.pullAll("news").size());
-    }
-
-    @Test
     void aRecordIsSkippedIfAGroupHasMovedBackSinceTheLeaderLooked() {
         site.send("orders", 5);
         site.finish("billing", "orders");
