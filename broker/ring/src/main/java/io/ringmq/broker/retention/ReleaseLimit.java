@@ -63,13 +63,8 @@ final class ReleaseLimit {
 
     /** Returns whether a full segment is kept, even on a full disk, because it has not been uploaded. */
     boolean waitsForUpload() {
-        return bytesAwaitingUpload() > 0;
-    }
-
-    /** Returns the size of those segments. */
-    long bytesAwaitingUpload() {
-        long from = Math.max(uploadedEnd(Watermark.FULL), group.log().startOffset());
-        return Math.max(0, view.archive().endOfFullSegments(group.log()) - from);
+        return Math.max(uploadedEnd(Watermark.FULL), group.log().startOffset())
+                < view.archive().endOfFullSegments(group.log());
     }
 
     private long floor(long position) {

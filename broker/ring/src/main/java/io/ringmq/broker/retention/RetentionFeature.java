@@ -275,7 +275,7 @@ public final class RetentionFeature implements Feature {
     private String refusalText(TopicStorage topic, DiskReport deciding) {
         String full = "the disks of ring " + ring.identity().ringName() + " are full";
         // Deleting a backlog frees none of the log that has yet to be uploaded.
-        if (!deciding.hasForeignData() && limit.bytesAwaitingUpload() > storedBytes() / 2) {
+        if (RingDisks.isFullOfUploads(deciding, group.log().segmentBytes())) {
             return full + "; " + BackupHold.REMEDY;
         }
         if (topic.heldBytes() < deciding.diskBytes() / BLAMED_DIVISOR) {

@@ -41,6 +41,13 @@ record RingDisks(RaftPeer self, DiskReport own, Map<RaftPeer, DiskReport> others
         return Stream.concat(majority, filled).min(fullestFirst).orElse(own);
     }
 
+    /** Returns whether most of a full disk is log that its replica may not release before it is uploaded. */
+    static boolean isFullOfUploads(DiskReport disk, long segmentBytes) {
+        DiskReport.Log log = disk.log();
+        long fullSegmentBytes = log.end() - log.end() % segmentBytes - log.start();
+        return !disk.hasForeignData() && log.wantedStart() <= log.start() && fullSegmentBytes > log.sizeBytes() / 2;
+    }
+
     /** Returns whether a majority is above the high watermark, and has freed all that it may. */
     boolean mustGiveUp() {
         return ofVoters()

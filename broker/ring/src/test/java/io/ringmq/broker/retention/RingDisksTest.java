@@ -82,6 +82,22 @@ class RingDisksTest {
     }
 
     @Test
+    void aFollowersReportShowsThatItsDiskIsFullOfUploads() {
+        DiskReport stuck = fullDisk(new DiskReport.Log(100, 1_050, 950, 100, false, false, 72, 1));
+        DiskReport releasing = fullDisk(new DiskReport.Log(100, 1_050, 950, 300, true, false, 72, 1));
+        DiskReport packed = fullDisk(new DiskReport.Log(900, 1_050, 950, 900, false, false, 72, 1));
+
+        assertTrue(RingDisks.isFullOfUploads(
+                ring(disk(100, 10), stuck, disk(100, 10)).deciding(), 100));
+        assertFalse(RingDisks.isFullOfUploads(releasing, 100));
+        assertFalse(RingDisks.isFullOfUploads(packed, 100));
+    }
+
+    private static DiskReport fullDisk(DiskReport.Log log) {
+        return new DiskReport(Watermark.FULL, 1_000, -50, 50, false, log);
+    }
+
+    @Test
     void equalDisksCauseNoTransfer() {
         assertEquals(
                 List.of(), ring(disk(860, 860), disk(840, 840), disk(840, 840)).successors());
