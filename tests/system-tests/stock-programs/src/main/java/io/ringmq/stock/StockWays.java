@@ -55,9 +55,15 @@ final class StockWays {
     }
 
     private void run() throws Exception {
+        // Consumers start first, because a shared client instance has the route timeout of its first user.
+        ModeConsumers consumers = new ModeConsumers(options, events);
+        for (String mode : options.text("consumers", "").split(",")) {
+            if (!mode.isEmpty()) {
+                consumers.start(mode);
+            }
+        }
         List<DefaultMQProducer> producers = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
-        String consuming = options.text("consumers", "");
         String ways = options.text("ways", "");
         for (SendMode mode : SendMode.values()) {
             if ((ways.isEmpty() || Arrays.asList(ways.split(",")).contains(mode.toString()))
@@ -67,12 +73,6 @@ final class StockWays {
                 DefaultMQProducer producer = start(mode);
                 producers.add(producer);
                 threads.add(new Thread(() -> sendAll(mode, producer), "way-" + mode));
-            }
-        }
-        ModeConsumers consumers = new ModeConsumers(options, events);
-        for (String mode : consuming.split(",")) {
-            if (!mode.isEmpty()) {
-                consumers.start(mode);
             }
         }
         threads.forEach(Thread::start);
