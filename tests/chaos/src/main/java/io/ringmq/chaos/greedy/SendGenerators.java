@@ -36,6 +36,9 @@ final class SendGenerators {
     /** The allowance for the properties that a generator sets itself. */
     private static final int NAMED_BYTES = 512;
 
+    /** With access control, a user gets only the replies that have the id of one of its requests. */
+    private static final String CORRELATION = pair("CORRELATION_ID", "1");
+
     private static final int KEYED_MESSAGES = 250;
     private static final long MOMENT_MS = 2_000;
 
@@ -251,12 +254,14 @@ final class SendGenerators {
     private static Command request(GeneratorContext d, byte @Nullable [] response) {
         d.probe().respondWith(response);
         MemberGenerators.join(d);
-        String properties = pair("REPLY_TO_CLIENT", MemberGenerators.CLIENT) + pair("CORRELATION_ID", "1");
+        String properties = pair("REPLY_TO_CLIENT", MemberGenerators.CLIENT) + CORRELATION;
         return d.require(RequestCode.SEND_MESSAGE_V2, e -> message(e, RingFixture.SINK, properties, 1));
     }
 
     private static Command reply(GeneratorContext d) {
-        return largest(d, "RingMQ" + TopicNames.REPLY_TOPIC_SUFFIX, "REPLY_TO_CLIENT", MemberGenerators.CLIENT);
+        Command reply =
+                largest(d, "RingMQ" + TopicNames.REPLY_TOPIC_SUFFIX, "REPLY_TO_CLIENT", MemberGenerators.CLIENT);
+        return reply.withField("i", CORRELATION + field(reply, "i"));
     }
 
     /** None is ever settled, so the ring has to remember them all. */
