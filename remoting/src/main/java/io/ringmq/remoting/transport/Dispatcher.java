@@ -84,7 +84,10 @@ final class Dispatcher implements AutoCloseable {
                     reply,
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                     " request type " + request.code() + " not supported");
-        } else if (RequestSpec.has(request.code(), Trait.LARGE_RESPONSE) && !request.isOneway()) {
+        } else if (RequestSpec.isUnreadQuery(request)) {
+            // A follower would forward it, and the responses would fill the connections that all clients share.
+            refuse(reply, ResponseCode.INVALID_PARAMETER, "nobody would receive the response");
+        } else if (RequestSpec.has(request.code(), Trait.LARGE_RESPONSE)) {
             reply.expectLargeAnswer(reserved -> {
                 if (reserved) {
                     run(entry, request, reply);

@@ -15,5 +15,8 @@ public enum Lane {
     LISTS,
 
     /** Resets and copies of offsets. They may wait for the archive, and so must not hold up the lists. */
-    RESETS
+    RESETS,
+
+    /** Changes of the subscriptions to lite topics, limited by their names. Each replica rewrites a row for each name. */
+    SUBSCRIPTIONS
 }

@@ -81,6 +81,8 @@ public record RequestSpec(
          * before they read.
          */
         LARGE_RESPONSE,
+        /** The request changes nothing, and its handler reserves the memory for a response that may be large. */
+        READ_ONLY,
         /** The response is small, and waits only for the log. */
         QUICK,
         /** Stock consumers send the request during a rebalance, sequentially and with a short timeout. */
@@ -120,6 +122,12 @@ public record RequestSpec(
     public static boolean has(int code, Trait trait) {
         RequestSpec row = find(code);
         return row != null && row.traits.contains(trait);
+    }
+
+    /** Returns whether a request is one-way, although its only effect would be a response that may be large. */
+    static boolean isUnreadQuery(Command request) {
+        return request.isOneway()
+                && (has(request.code(), Trait.READ_ONLY) || has(request.code(), Trait.LARGE_RESPONSE));
     }
 
     /** Returns whether a request with this code may wait for messages. */

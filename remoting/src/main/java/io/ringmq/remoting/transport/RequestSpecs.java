@@ -189,9 +189,9 @@ final class RequestSpecs {
     }
 
     private void tables() {
-        ring(GET_TABLE_KEY, EVENT_LOOP, LEADER, 2_500, NO_BODY).traffic(messages(SUB, GET));
-        ring(GET_TABLE_RANGE, EVENT_LOOP, LEADER, 2_500, NO_BODY).traffic(messages(SUB, GET));
-        ring(GET_TABLE_CHANGES, EVENT_LOOP).longPoll("waitMs").traffic(messages(SUB, GET));
+        ring(GET_TABLE_KEY, EVENT_LOOP, LEADER, 2_500, NO_BODY, READ_ONLY).traffic(messages(SUB, GET));
+        ring(GET_TABLE_RANGE, EVENT_LOOP, LEADER, 2_500, NO_BODY, READ_ONLY).traffic(messages(SUB, GET));
+        ring(GET_TABLE_CHANGES, EVENT_LOOP, READ_ONLY).longPoll("waitMs").traffic(messages(SUB, GET));
         // The SDK gives an attempt 3 s.
         ring(COMMIT_STEP, EVENT_LOOP, LEADER, 2_500, QUICK, MESSAGE_BODY)
                 .lane(Lane.WRITES)
@@ -204,6 +204,7 @@ final class RequestSpecs {
 
     private void liteTopics() {
         ring(SYNC_LITE_SUBSCRIPTIONS, BOUNDED, FAILOVER, 2_500, IDEMPOTENT, LIST_BODY)
+                .lane(Lane.SUBSCRIPTIONS)
                 .traffic(group(SUB), messages(SUB));
         // The handlers omit the groups that the caller may not see.
         ring(LIST_LITE_TOPICS, SURVEY, LEADER, 3_000, NO_BODY, LARGE_RESPONSE).read(topic(SUB, GET));

@@ -55,6 +55,8 @@ class FloodsTest {
             .on(RequestCode.SEND_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(RequestCode.ACK_MESSAGE, Cost.EVENT_LOOP, FloodsTest::succeed)
             .on(RequestCode.SEND_REPLY_MESSAGE, Cost.EVENT_LOOP, this::serveSlowly)
+            .on(RequestCode.GET_TABLE_KEY, Cost.EVENT_LOOP, this::serveSlowly)
+            .on(RequestCode.GET_CONSUMER_CONNECTION_LIST, Cost.EVENT_LOOP, this::serveSlowly)
             .on(SLOW, Cost.EVENT_LOOP, this::serveSlowly)
             .on(CALL_BACK, Cost.EVENT_LOOP, FloodsTest::callBack)
             .build();
@@ -89,6 +91,16 @@ class FloodsTest {
         for (int i = 0; i < FLOOD; i++) {
             nextHeld().run();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RequestCode.GET_TABLE_KEY, RequestCode.GET_CONSUMER_CONNECTION_LIST})
+    void aOnewayQueryReachesNoHandler(int code) {
+        client.sendOneway(address, request(code));
+        assertEquals(
+                ResponseCode.SUCCESS,
+                client.invoke(address, request(code), TIMEOUT_MS).join().code());
+        assertEquals(1, slowlyServed.get());
     }
 
     @ParameterizedTest
