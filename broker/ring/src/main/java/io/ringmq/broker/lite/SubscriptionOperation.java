@@ -1,5 +1,6 @@
 package io.ringmq.broker.lite;
 
+import io.ringmq.broker.call.Admission;
 import io.ringmq.broker.call.Call;
 import io.ringmq.broker.call.Operation;
 import io.ringmq.broker.call.Outcome;
@@ -18,6 +19,7 @@ import io.ringmq.broker.state.RingView;
 import io.ringmq.remoting.body.HeartbeatBodies;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.message.NameHash;
+import io.ringmq.remoting.transport.Lane;
 import io.ringmq.store.record.ProposedRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +40,9 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
     /** The maximum number of names in one log entry. */
     static final int MAX_NAMES = 500;
 
+    /** The number of names that all requests together have in the log entries in flight, behind which sends wait. */
+    static final int MAX_NAMES_IN_FLIGHT = 4 * MAX_NAMES;
+
     /** Clients list a name only after the response to its addition, so a complete set may lack one that is this young. */
     static final long YOUNG_MS = 10_000;
 
@@ -46,6 +51,7 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
     private final LiteView lite;
     private final LiteBudget budget;
     private final RingRuntime runtime;
+    private final Admission admission;
 
     SubscriptionOperation(Proposals proposals, RingView view, LiteView lite, LiteBudget budget, RingRuntime runtime) {
         this.proposals = proposals;
@@ -53,6 +59,13 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
         this.lite = lite;
         this.budget = budget;
         this.runtime = runtime;
+        admission = Admission.atLeader(
+                Lane.SUBSCRIPTIONS,
+                MAX_NAMES_IN_FLIGHT,
+                proposals::notLeading,
+                runtime.uptimeMs(),
+                runtime.workers(),
+                runtime.timer());
     }
 
     @Override
@@ -78,33 +91,43 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
         if (names.size() > (request.kind() == Kind.ADD ? group.settings.quota() : LiteSettings.MAX_QUOTA)) {
             throw new RefusedException(Reason.TOO_MANY_SUBSCRIPTIONS, LiteSubscriptions.overQuota(group));
         }
-        Change change = new Change(call, request, group, outcome);
-        change.plan(names);
-        change.proceed();
+        Subscriber subscriber = group.byClientId.get(request.clientId());
+        if (subscriber != null) {
+            subscriber.seen(runtime.uptimeMs().getAsLong());
+        }
+        if (request.kind() == Kind.REPLACE && hasExactly(subscriber, group.settings.isWildcard() ? Set.of() : names)) {
+            outcome.done(new Result(List.of()));
+            return;
+        }
+        admission.submit(
+                call,
+                /* isCostly= */ true,
+                outcome,
+                permit -> {
+                    Plan plan = new Plan(request, group, names);
+                    permit.hold(
+                            plan.largestStep(), outcome, held -> new Change(call, group, plan.steps, held).proceed());
+                });
     }
 
-    /** The entries of one request, which are proposed one after another. */
-    private final class Change {
-        private final Call call;
+    private static boolean hasExactly(@Nullable Subscriber subscriber, Set<String> names) {
+        return subscriber == null
+                ? names.isEmpty()
+                : subscriber.count == names.size()
+                        && subscriber.hash
+                                == names.stream().mapToLong(NameHash::of).sum();
+    }
+
+    /** The log entries of one request. */
+    private final class Plan {
+        final Deque<Subscribe> steps = new ArrayDeque<>();
         private final SubscriptionRequest request;
         private final LiteGroup group;
-        private final Outcome<Result> outcome;
-        private final Deque<Subscribe> steps = new ArrayDeque<>();
-        private final List<String> evicted = new ArrayList<>();
-        private @Nullable String overLimit;
 
-        Change(Call call, SubscriptionRequest request, LiteGroup group, Outcome<Result> outcome) {
-            this.call = call;
+        Plan(SubscriptionRequest request, LiteGroup group, Set<String> names) {
             this.request = request;
             this.group = group;
-            this.outcome = outcome;
-        }
-
-        void plan(Set<String> names) {
             Subscriber subscriber = group.byClientId.get(request.clientId());
-            if (subscriber != null) {
-                subscriber.seen(runtime.uptimeMs().getAsLong());
-            }
             switch (request.kind()) {
                 case ADD -> add(Action.ADD, names);
                 case REMOVE -> add(Action.REMOVE, names);
@@ -113,16 +136,15 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
             }
         }
 
+        int largestStep() {
+            return steps.stream().mapToInt(step -> step.names().size()).max().orElse(1);
+        }
+
         private Map<String, Long> stored(@Nullable Subscriber subscriber) {
             return subscriber == null ? Map.of() : lite.subscriptions(subscriber, LiteSettings.MAX_QUOTA);
         }
 
         private void replace(@Nullable Subscriber subscriber, Set<String> names) {
-            if (subscriber != null
-                    && subscriber.count == names.size()
-                    && subscriber.hash == names.stream().mapToLong(NameHash::of).sum()) {
-                return;
-            }
             Map<String, Long> sinceMs = stored(subscriber);
             long nowMs = proposals.clock().millis();
             add(
@@ -151,6 +173,23 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
                         proposals.clock().millis(),
                         all.subList(from, Math.min(all.size(), from + MAX_NAMES))));
             }
+        }
+    }
+
+    /** Proposes the entries of one request, one after another. */
+    private final class Change {
+        private final Call call;
+        private final LiteGroup group;
+        private final Deque<Subscribe> steps;
+        private final Outcome<Result> outcome;
+        private final List<String> evicted = new ArrayList<>();
+        private @Nullable String overLimit;
+
+        Change(Call call, LiteGroup group, Deque<Subscribe> steps, Outcome<Result> outcome) {
+            this.call = call;
+            this.group = group;
+            this.steps = steps;
+            this.outcome = outcome;
         }
 
         void proceed() {

@@ -30,7 +30,7 @@ public final class FeatureHandlers {
     private final HandlerTable.Builder table = HandlerTable.builder();
     private final BiFunction<Integer, RequestHandler, RequestHandler> forward;
 
-    /** The lanes in which each request counts as one. A write knows its cost only later, so its operation admits it. */
+    /** The lanes in which each request counts as one. In the others, the operation knows the cost and admits the request. */
     private final Map<Lane, Admission> lanes = new EnumMap<>(Lane.class);
 
     /**

@@ -3,12 +3,14 @@ package io.ringmq.broker.lite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ringmq.broker.call.RecordingOutcome;
 import io.ringmq.broker.call.Refusal.Reason;
 import io.ringmq.broker.lite.LiteCommand.Start;
 import io.ringmq.broker.lite.SubscriptionRequest.Kind;
 import io.ringmq.broker.ring.Entry;
 import io.ringmq.remoting.message.LiteSettings;
 import io.ringmq.remoting.protocol.ResponseCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -45,6 +47,27 @@ class LiteSubscriptionsTest {
         ring.send("a0", "b0");
         assertEquals(2, ring.progress().subscriptions());
         assertEquals("a0 b0", ring.consume("one"));
+    }
+
+    @Test
+    void changesWaitWhileOthersHaveManyNamesInFlightButAnUnchangedSetDoesNot() {
+        LiteRing ring = new LiteRing(Entry.LEADER);
+        ring.subscribe("steady", "a");
+        List<RecordingOutcome<SubscriptionRequest.Result>> late = new ArrayList<>();
+        int requests = SubscriptionOperation.MAX_NAMES_IN_FLIGHT / SubscriptionOperation.MAX_NAMES;
+        ring.leader.onWorker(() -> whileInFlight(ring, requests, () -> {
+            ring.sync("steady", Kind.REPLACE, "a").result();
+            late.add(ring.sync("late", Kind.ADD, "b"));
+            late.getFirst().assertPending();
+        }));
+        late.getFirst().result();
+        assertEquals(
+                SubscriptionOperation.MAX_NAMES_IN_FLIGHT + 2, ring.progress().subscriptions());
+    }
+
+    private static void whileInFlight(LiteRing ring, int requests, Runnable action) {
+        ring.leader.beforeNextProposal(requests == 1 ? action : () -> whileInFlight(ring, requests - 1, action));
+        var _ = ring.sync("busy" + requests, Kind.ADD, names(SubscriptionOperation.MAX_NAMES));
     }
 
     @Test
