@@ -51,9 +51,9 @@ final class TopicNeeds {
         this.view = view;
         this.revision = revision;
         this.topic = topic;
-        this.needs = needs;
         name = topic.config().name();
         queueIds = view.usedQueues(name);
+        this.needs = NeedLimit.apply(needs, queueIds, this::first, queueId -> view.maxOffset(name, queueId));
     }
 
     /** Returns the offset that divides a queue at a position. If that may lie in the archive, returns the queue's first offset. */
@@ -274,6 +274,7 @@ final class TopicNeeds {
     /** Describes the topic as of a time of the wall clock. */
     TopicStorage storage(long nowMs, @Nullable String refusal) {
         List<Holder> holders = needs.stream()
+                .filter(need -> !need.group().equals(LossBody.OTHERS))
                 .map(need -> Map.entry(
                         need,
                         Arrays.stream(queueIds)
