@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,8 +103,17 @@ final class Readers {
                     .forEach(config -> Stream.ofNullable(view.find(config.name()))
                             .forEach(topic -> names.put(topic.id(), config.name())));
         }
+        // One broadcasting group keeps a topic's messages for all, so the others can make room.
+        Map<Integer, Reader> latest = stored.stream()
+                .filter(reader ->
+                        stored.size() > MAX_READERS / 2 && reader.broadcasts() && view.group(reader.group()) != null)
+                .collect(Collectors.toMap(
+                        Reader::topicId,
+                        Function.identity(),
+                        BinaryOperator.maxBy(Comparator.comparingLong(Reader::position))));
         List<Reader> removed = stored.stream()
-                .filter(reader -> hasEnded(reader, names.get(reader.topicId())))
+                .filter(reader ->
+                        hasEnded(reader, names.get(reader.topicId()), latest.getOrDefault(reader.topicId(), reader)))
                 .limit(MAX_CHANGES)
                 .toList();
         return note(stored, added, removed);
@@ -138,12 +149,12 @@ final class Readers {
         return readers;
     }
 
-    private boolean hasEnded(Reader reader, @Nullable String topic) {
+    private boolean hasEnded(Reader reader, @Nullable String topic, Reader latest) {
         if (topic == null || view.group(reader.group()) == null) {
             return true;
         }
         return reader.broadcasts()
-                ? reader.position() < view.retention().release().agedBefore()
+                ? (reader.position() < view.retention().release().agedBefore() || !reader.equals(latest))
                         && !(consumers.isBroadcasting(reader.group())
                                 && consumers.subscribing(topic).contains(reader.group()))
                 : !view.isNewGroup(reader.group(), topic);

@@ -65,6 +65,23 @@ class NewReadersTest {
         assertKeptOnAFillingDisk(NEWS);
     }
 
+    @Test
+    void broadcastingGroupsThatHaveLeftMakeRoomForNewOnes() {
+        List<String> topics =
+                IntStream.range(0, 100).mapToObj(i -> "prices" + i).toList();
+        topics.forEach(topic -> site.ring.createTopic(topic, 1));
+        storeFinishedMessage("prices0");
+        storeFinishedMessages(NEWS);
+        for (int i = 0; i < Readers.MAX_READERS / topics.size(); i++) {
+            broadcastAndLeave("pod" + i, topics);
+        }
+        site.settle();
+
+        broadcastAndLeave("news");
+
+        assertKeptOnAFillingDisk(List.of("news", "prices0"));
+    }
+
     private SoloRaftGroup raft() {
         return (SoloRaftGroup) site.ring.group();
     }
@@ -83,8 +100,11 @@ class NewReadersTest {
     }
 
     private void broadcastAndLeave(String topic) {
-        String group = topic + "-screens";
-        site.heartbeat(group, "BROADCASTING", topic);
+        broadcastAndLeave(topic + "-screens", List.of(topic));
+    }
+
+    private void broadcastAndLeave(String group, List<String> topics) {
+        topics.forEach(topic -> site.heartbeat(group, "BROADCASTING", topic));
         site.ring
                 .handle(RequestCode.UNREGISTER_CLIENT, new UnregisterClientHeader("c-" + group, null, group))
                 .response(ResponseCode.SUCCESS);
