@@ -99,12 +99,13 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
             outcome.done(new Result(List.of()));
             return;
         }
+        long arrivedMs = proposals.clock().millis();
         admission.submit(
                 call,
                 /* isCostly= */ true,
                 outcome,
                 permit -> {
-                    Plan plan = new Plan(request, group, names);
+                    Plan plan = new Plan(request, group, names, arrivedMs);
                     permit.hold(
                             plan.largestStep(), outcome, held -> new Change(call, group, plan.steps, held).proceed());
                 });
@@ -124,7 +125,7 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
         private final SubscriptionRequest request;
         private final LiteGroup group;
 
-        Plan(SubscriptionRequest request, LiteGroup group, Set<String> names) {
+        Plan(SubscriptionRequest request, LiteGroup group, Set<String> names, long arrivedMs) {
             this.request = request;
             this.group = group;
             Subscriber subscriber = group.byClientId.get(request.clientId());
@@ -132,7 +133,7 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
                 case ADD -> add(Action.ADD, names);
                 case REMOVE -> add(Action.REMOVE, names);
                 case REMOVE_ALL -> add(Action.DROP, stored(subscriber).keySet());
-                case REPLACE -> replace(subscriber, group.settings.isWildcard() ? Set.of() : names);
+                case REPLACE -> replace(subscriber, group.settings.isWildcard() ? Set.of() : names, arrivedMs);
             }
         }
 
@@ -144,13 +145,12 @@ final class SubscriptionOperation implements Operation<SubscriptionRequest, Resu
             return subscriber == null ? Map.of() : lite.subscriptions(subscriber, LiteSettings.MAX_QUOTA);
         }
 
-        private void replace(@Nullable Subscriber subscriber, Set<String> names) {
+        private void replace(@Nullable Subscriber subscriber, Set<String> names, long arrivedMs) {
             Map<String, Long> sinceMs = stored(subscriber);
-            long nowMs = proposals.clock().millis();
             add(
                     Action.DROP,
                     sinceMs.entrySet().stream()
-                            .filter(old -> !names.contains(old.getKey()) && nowMs - old.getValue() >= YOUNG_MS)
+                            .filter(old -> !names.contains(old.getKey()) && arrivedMs - old.getValue() >= YOUNG_MS)
                             .map(Map.Entry::getKey)
                             .toList());
             // A full budget still admits the lite topics that have messages, so they come first.
