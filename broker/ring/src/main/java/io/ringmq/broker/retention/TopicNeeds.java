@@ -83,6 +83,10 @@ final class TopicNeeds {
         return name;
     }
 
+    boolean hasExpiredGroups() {
+        return needs.stream().anyMatch(need -> need.kind() == Kind.EXPIRED);
+    }
+
     /** Returns a measure of the work that this topic takes. */
     int cost() {
         return 1 + queueIds.length * (1 + needs.size() / 16);

@@ -166,8 +166,9 @@ final class Trimming implements DeadlineScheduler.Source {
         gaveUpMs = endedMs;
         Needs current = needs.recent();
         List<Map.Entry<TopicNeeds, Long>> gains = survey.topics().stream()
-                .filter(topic -> topic.holders().stream().anyMatch(holder -> holder.kind() == Kind.EXPIRED))
+                .filter(topic -> topic.heldBytes() > 0)
                 .flatMap(topic -> Stream.ofNullable(current.of(topic.topic(), goal.agedBefore())))
+                .filter(TopicNeeds::hasExpiredGroups)
                 .map(topic -> Map.entry(
                         topic,
                         topic.heldBytes(any -> true)
