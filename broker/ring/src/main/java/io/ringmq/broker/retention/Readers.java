@@ -33,6 +33,8 @@ final class Readers {
     /** The most readers that one record adds, and the most that it removes. */
     static final int MAX_CHANGES = 500;
 
+    private static final int NEARLY_FULL = MAX_READERS - 2 * MAX_CHANGES;
+
     /** The time for which a heartbeat waits for the creation of its group. */
     private static final long CREATION_MS = 10_000;
 
@@ -106,7 +108,7 @@ final class Readers {
         // One broadcasting group keeps a topic's messages for all, so the others can make room.
         Map<Integer, Reader> latest = stored.stream()
                 .filter(reader ->
-                        stored.size() > MAX_READERS / 2 && reader.broadcasts() && view.group(reader.group()) != null)
+                        stored.size() > NEARLY_FULL && reader.broadcasts() && view.group(reader.group()) != null)
                 .collect(Collectors.toMap(
                         Reader::topicId,
                         Function.identity(),
