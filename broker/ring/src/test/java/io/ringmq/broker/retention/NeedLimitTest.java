@@ -36,8 +36,9 @@ class NeedLimitTest {
         IntStream.range(0, 20_000).forEach(i -> needs.add(new Need("screen" + i, Kind.BROADCASTING, young)));
 
         List<Need> limited = limited(needs, queues);
-        limited.forEach(need -> IntStream.range(0, queues).forEach(need.from()::applyAsLong));
 
+        assertEquals(FIRST, starts(limited, Kind.STOPPED, queues).getLast());
+        assertEquals(END, starts(limited, Kind.BROADCASTING, queues).getLast());
         assertTrue(lookups < 2L * NeedLimit.MAX_PAIRS, lookups + " lookups");
     }
 
