@@ -35,16 +35,15 @@ record WipedDisk(int killsWhileCopying) implements Fault {
             operator.addLearner(node);
             for (int kill = 0; kill < killsWhileCopying; kill++) {
                 killWhileCopying(context, node);
-                context.cluster().launchNode(node);
+                // A start has its own timeout, and must not use up the time for the copy.
+                context.cluster().startNode(node);
             }
             operator.add(node);
         }
     }
 
     private static void killWhileCopying(FaultContext context, int node) {
-        boolean copies = context.cluster()
-                .await()
-                .holds(COPY_TIMEOUT, () -> context.cluster().hasBecomeReady(node) && isCopying(context, node));
+        boolean copies = context.cluster().await().holds(COPY_TIMEOUT, () -> isCopying(context, node));
         context.sustain(0, MAX_RUN_MS);
         context.cluster().kill(node);
         boolean hit = copies && isCopying(context, node);
