@@ -66,10 +66,11 @@ enum Disturbance {
         }
     };
 
-    /** The events that change the leader under load. A normal run omits the transfer for senders. */
-    static final List<Disturbance> FAILOVERS = LongRun.ENABLED
-            ? List.of(LEADER_KILLED, LEADERSHIP_TRANSFERRED, ALL_KILLED)
-            : List.of(LEADER_KILLED, ALL_KILLED);
+    /** The events that change the leader under load. Each happens whether or not a test waits for it. */
+    static final List<Disturbance> LEADER_CHANGES = List.of(LEADER_KILLED, LEADERSHIP_TRANSFERRED, ALL_KILLED);
+
+    /** The leader changes that senders prepare work for. A normal run omits the transfer, to save time. */
+    static final List<Disturbance> FAILOVERS = LongRun.ENABLED ? LEADER_CHANGES : List.of(LEADER_KILLED, ALL_KILLED);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -87,7 +87,7 @@ final class RequestReplyScenario {
                                     && recentReplies.has("replied")
                                     && !sdk.served().isEmpty());
             settle(0);
-            for (Disturbance disturbance : Disturbance.FAILOVERS) {
+            for (Disturbance disturbance : Disturbance.LEADER_CHANGES) {
                 scenario.prepare(disturbance);
                 long fromMs = nowMs() - REPLY_MS;
                 scenario.await(disturbance);
