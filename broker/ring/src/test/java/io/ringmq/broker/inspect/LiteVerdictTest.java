@@ -172,10 +172,10 @@ class LiteVerdictTest {
     void aLiteTopicWithoutMessagesIsForgottenAfterThreeDays() {
         lite.subscribe("one", "a");
         lite.sync("one", Kind.REMOVE_ALL).result();
-        test.ring.timer.advance(TimeUnit.HOURS.toMillis(70));
+        test.ring.timer.fastForward(TimeUnit.HOURS.toMillis(70));
         assertNotEquals(0, lite.view().bytes());
 
-        test.ring.timer.advance(TimeUnit.HOURS.toMillis(4));
+        test.ring.timer.fastForward(TimeUnit.HOURS.toMillis(4));
         assertEquals(0, lite.view().bytes());
     }
 

@@ -158,7 +158,7 @@ class LiteSubscriptionsTest {
         }
         assertEquals(1, ring.progress().subscriptions());
         ring.sync("alive", Kind.REMOVE, "a").result();
-        ring.leader.timer.advance(LiteSweep.REMEMBERED_MS + TimeUnit.HOURS.toMillis(2));
+        ring.leader.timer.fastForward(LiteSweep.REMEMBERED_MS + TimeUnit.HOURS.toMillis(2));
         assertEquals(0, ring.view().bytes());
         assertEquals(0, ring.leader.parts().lite().subscriberBytes().bytes().getAsLong());
     }

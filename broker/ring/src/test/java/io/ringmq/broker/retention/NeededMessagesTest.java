@@ -197,10 +197,10 @@ class NeededMessagesTest {
     void finishedMessagesStayWhileTheDiskHasRoomAndAWrongClockDoesNotAgeThem() {
         site.churn(10);
         site.ring.setForwardMs = TimeUnit.DAYS.toMillis(4);
-        site.timer.advance(TimeUnit.HOURS.toMillis(25));
+        site.timer.fastForward(TimeUnit.HOURS.toMillis(25));
         assertEquals(0, site.view().minOffset("clicks", 0));
         site.timer.skip(TimeUnit.HOURS.toMillis(48));
-        site.timer.advance(TimeUnit.HOURS.toMillis(24));
+        site.timer.fastForward(TimeUnit.HOURS.toMillis(24));
         assertEquals(10 * FillingRing.MIB, site.log().startOffset());
         assertTrue(site.view().minOffset("clicks", 0) > 300);
     }

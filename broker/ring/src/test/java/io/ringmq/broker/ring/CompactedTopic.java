@@ -54,9 +54,7 @@ public record CompactedTopic(TestRing ring) {
 
     /** Advances time until the tombstones that are no longer in the log are removed. */
     public void dropTombstones() {
-        for (int hour = 0; hour < 50; hour++) {
-            ring.timer.advance(Duration.ofHours(1).toMillis());
-        }
+        ring.timer.fastForward(Duration.ofHours(50).toMillis());
     }
 
     /** Formats messages as offset, key and value, such as "3:a=1". */

@@ -92,7 +92,7 @@ class SequencedSendsTest {
         stored(single(1, 0, 0, UNIQUE));
         SendMessageResponseHeader first = stored(single(1, 1, 0, UNIQUE));
         assertEquals(1, first.queueOffset(), "another number is another message");
-        ring.timer.advance(10 * 24 * 3_600_000L);
+        ring.timer.fastForward(10 * 24 * 3_600_000L);
         assertEquals(first, stored(single(1, 1, 0, UNIQUE)));
         assertEquals(2, ring.view().maxOffset(TOPIC, 1));
     }

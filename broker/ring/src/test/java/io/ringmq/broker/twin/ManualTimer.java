@@ -5,15 +5,19 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** A timer and a clock that advance only when the test advances them. Tasks run on the calling thread. */
 public final class ManualTimer extends Clock implements Timer {
+    private static final long SECOND_MS = 1_000;
+    private static final long MINUTE_MS = 60_000;
+
     private record Task(long dueMs, long order, Runnable action) {}
 
-    private final List<Task> tasks = new ArrayList<>();
+    private final SortedSet<Task> tasks =
+            new TreeSet<>(Comparator.comparingLong(Task::dueMs).thenComparingLong(Task::order));
     private long nowMs;
     private long order;
 
@@ -31,19 +35,24 @@ public final class ManualTimer extends Clock implements Timer {
     /** Advances the time, and runs the tasks that become due in order. */
     public void advance(long ms) {
         long untilMs = nowMs + ms;
-        while (true) {
-            Task next = tasks.stream()
-                    .filter(task -> task.dueMs <= untilMs)
-                    .min(Comparator.comparingLong(Task::dueMs).thenComparingLong(Task::order))
-                    .orElse(null);
-            if (next == null) {
-                break;
-            }
-            tasks.remove(next);
+        while (!tasks.isEmpty() && tasks.getFirst().dueMs <= untilMs) {
+            Task next = tasks.removeFirst();
             nowMs = Math.max(nowMs, next.dueMs);
             next.action.run();
         }
         nowMs = untilMs;
+    }
+
+    /**
+     * Advances the time by hours or days, but runs tasks only in the last second of each minute. A ring's periodic tasks
+     * would otherwise run a million times a day.
+     */
+    public void fastForward(long ms) {
+        for (long leftMs = ms; leftMs > 0; leftMs -= MINUTE_MS) {
+            long stepMs = Math.min(leftMs, MINUTE_MS);
+            skip(Math.max(0, stepMs - SECOND_MS));
+            advance(Math.min(stepMs, SECOND_MS));
+        }
     }
 
     /**
