@@ -24,12 +24,14 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replicas whose next entry the leader has already truncated. */
 @Timeout(300)
+@Tag("slow")
 class CatchUpTest {
 
     private static final int BODY_CHARS = 100_000;

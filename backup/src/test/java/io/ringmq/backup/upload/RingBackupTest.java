@@ -27,10 +27,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class RingBackupTest {
     private static final int WINDOW_SECONDS = (int) (WINDOW_MS / 1000);
     private static final Faults AWAY = (call, name, effect) -> {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * behaviour.
  */
 @Timeout(180)
+@Tag("slow")
 class AddedRingTest {
     private static final String NOT_FOUNDED = "\"ring\":\"ring-1\",\"code\":\"not_founded\"";
 

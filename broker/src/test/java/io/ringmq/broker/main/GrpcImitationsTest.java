@@ -58,6 +58,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
@@ -66,6 +67,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@linkplain ImitatedClient imitations} of the Go, C++, C#, Rust and Python clients against three nodes. */
+@Tag("slow")
 class GrpcImitationsTest {
     private static final String SECRET = "a-long-enough-secret";
     private static final Credentials ROOT = Credentials.of("root", SECRET);

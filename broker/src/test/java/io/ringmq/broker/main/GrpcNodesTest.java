@@ -29,11 +29,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any node serves a gRPC client: a follower, one that does not host the ring, and one whose leader changes. */
+@Tag("slow")
 class GrpcNodesTest {
     @Test
     @EnabledIfSystemProperty(named = "ringmq.long", matches = "true")

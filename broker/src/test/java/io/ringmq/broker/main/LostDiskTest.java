@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** One of three nodes comes back under its id with an empty disk. */
 @Timeout(180)
+@Tag("slow")
 class LostDiskTest {
     private final Logger log = (Logger) LoggerFactory.getLogger("io.ringmq.raft");
     private final List<String> logged = new CopyOnWriteArrayList<>();

@@ -8,12 +8,14 @@ import apache.rocketmq.v2.Code;
 import io.ringmq.raft.Polling;
 import io.ringmq.raft.RaftRole;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves ring-0 from a node that also has ring-1 to a node that hosts only ring-0. */
 @Timeout(300)
+@Tag("slow")
 class MovedReplicaTest {
     @Test
     void theOldNodeKeepsItsOtherRing(@TempDir Path dir) {

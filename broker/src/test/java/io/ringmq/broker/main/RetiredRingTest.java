@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that still host a retired ring. */
 @Timeout(180)
+@Tag("slow")
 class RetiredRingTest {
     @Test
     void itIsNotCopiedAndDelaysNeitherReadinessNorAStop(@TempDir Path dir) throws Exception {

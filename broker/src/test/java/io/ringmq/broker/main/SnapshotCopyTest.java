@@ -16,12 +16,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that lacks entries which the leader has truncated reaches the leader's state while a producer sends. */
 @Timeout(180)
+@Tag("slow")
 class SnapshotCopyTest {
     private static final int SEGMENT_BYTES = 8 << 20;
     private static final int MESSAGE_BYTES = 64 << 10;

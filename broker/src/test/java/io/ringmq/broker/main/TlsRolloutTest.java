@@ -15,12 +15,14 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes move from plain text to TLS one after the other, in the steps of docs/how-to/security.md. */
 @Timeout(180)
+@Tag("slow")
 class TlsRolloutTest {
     static final Path FILES = Path.of("../remoting/src/test/resources/tls").toAbsolutePath();
     private static final byte[] RAFT_HELLO = {0x52, 0x51, 0x52, 0x46, 0, 1, 2, 0};

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes in this JVM found a ring, and one of them has a different binding setting. */
 @Timeout(180)
+@Tag("slow")
 class UnequalSettingsTest {
     @ParameterizedTest
     @CsvSource({"segmentBytes, 8MiB, 16MiB", "clusterName, Test, Prod"})

@@ -26,6 +26,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which peers a port admits, and which peers a node connects to. */
 @Timeout(300)
+@Tag("slow")
 class TlsPortTest {
 
     private static final byte[] HELLO = {0x52, 0x51, 0x52, 0x46, 0, 1, 2, 0};

@@ -22,11 +22,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a connection that sends faster than it is served, and its effect on another client on the same event loop. */
+@Tag("slow")
 class FloodsTest {
     private static final int ECHO = 1_010;
     private static final int HOLD = 1_011;

@@ -37,11 +37,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the memory that slow, silent or numerous peers take, and their effect on other clients. */
+@Tag("slow")
 class ServerLimitsTest {
     private static final int MIB = 1 << 20;
     private static final int TAKE = RequestCode.SEND_MESSAGE;

@@ -11,12 +11,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs every workload and fault, which together must reach every request code, RPC and record type. No seed is chosen for
  * what it happens to reach. The test goes on until nothing is left, so a change of the product can only change its length.
  */
+@Tag("slow")
 class ReachTest {
     private static final int RUNS_PER_ROUND = 8;
     private static final int MAX_ROUNDS = 4;

@@ -33,11 +33,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More or fewer queues for an ordered topic in simulated rings. */
+@Tag("slow")
 class ResizeTest extends KilledToolFixture {
     private Round resize(int queues) {
         ResizeStep step = OrderedTraffic.resize(tool, cluster, OperatorChoices.NONE, queues);

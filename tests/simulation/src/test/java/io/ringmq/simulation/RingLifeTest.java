@@ -53,9 +53,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps of {@code ringmq cluster} against simulated rings with access control. */
+@Tag("slow")
 class RingLifeTest extends KilledToolFixture {
     private Producer producer() {
         return Producer.builder()

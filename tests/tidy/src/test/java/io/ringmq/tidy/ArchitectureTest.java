@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.TestInstance;
  * Each rule says what to do instead.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // imports the classes once
+@Tag("slow")
 class ArchitectureTest {
     private static final int MAX_INTERFACE_METHODS = 10;
 

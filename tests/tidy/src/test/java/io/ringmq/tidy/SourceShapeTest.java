@@ -24,9 +24,11 @@ import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Methods fit a screen and files can be read in one sitting. Limits have no exemptions. */
+@Tag("slow")
 class SourceShapeTest {
     private static final int MAX_METHOD_LINES = 60;
     private static final int MAX_METHOD_LINES_P90 = 20;

@@ -38,12 +38,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of a ring whose stopped group has its backlog in local packs. Each message's body begins with its number. */
 @Timeout(300)
+@Tag("slow")
 class MovedBacklogTest {
     private static final int SEGMENT_BYTES = 8 << 20;
     private static final int MESSAGES_OF_A_SEGMENT = 10;

@@ -53,6 +53,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Generates the tables of docs/reference/rights.md. Passes every request code through the gates of the broker and the
  * nameserver, and expects what those tables say.
  */
+@Tag("slow")
 class RightsTableTest {
     private static final List<String> ACTIONS = List.of("Pub", "Sub", "Create", "Update", "Delete", "Get", "List");
     private static final List<String> RESOURCES =

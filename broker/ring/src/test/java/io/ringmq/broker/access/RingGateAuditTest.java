@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the gate writes to the audit log. */
+@Tag("slow")
 class RingGateAuditTest {
     private final SecuredRing secured = new SecuredRing();
 

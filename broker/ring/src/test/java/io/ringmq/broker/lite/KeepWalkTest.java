@@ -47,9 +47,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the leader's walk against the order in which records are applied, and at its limits. */
+@Tag("slow")
 class KeepWalkTest {
     private static final long DEFAULT_SEED = 20_270_106;
     private static final int DEFAULT_CYCLES = 60;

@@ -28,8 +28,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServiceMetricsTest {
     private static final String IN = "rocketmq_messages_in_total";
     private static final String LAG = "rocketmq_consumer_lag_messages";

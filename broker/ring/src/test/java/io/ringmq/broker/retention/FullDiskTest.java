@@ -19,9 +19,11 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the steps of a filling disk, and what operators can do about it. */
+@Tag("slow")
 class FullDiskTest {
     private final FillingRing site = new FillingRing();
 

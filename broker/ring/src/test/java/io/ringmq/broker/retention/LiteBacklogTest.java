@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that unfinished lite topics cost only their own bytes, beside others of the same parent that are consumed. */
+@Tag("slow")
 class LiteBacklogTest {
     private final LiteSite chat = new LiteSite();
     private final FillingRing site = chat.site;

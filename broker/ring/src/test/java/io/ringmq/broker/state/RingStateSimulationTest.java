@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replica's state must equal the model's state at its applied index. Replicas at the same index therefore agree,
  * regardless of where their runs ended and how much of its log each has deleted.
  */
+@Tag("slow")
 class RingStateSimulationTest {
 
     private static final long DEFAULT_SEED = 20_261_121;

@@ -14,12 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates messages of all levels while the ring loses its leader and restarts, sometimes with different levels. Each
  * message arrives once, not early, and after the earlier messages of its level.
  */
+@Tag("slow")
 class DelaySimulationTest {
     private static final int DEFAULT_SEED = 20_261_219;
     private static final int DEFAULT_CYCLES = Boolean.getBoolean("ringmq.long") ? 2_000 : 500;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * return. The first decision wins, an undecided transaction is eventually set aside for operators, and every message is
  * stored at most once.
  */
+@Tag("slow")
 class TransactionCheckSimulationTest {
     private static final int DEFAULT_SEED = 4711;
     private static final int DEFAULT_CYCLES = Boolean.getBoolean("ringmq.long") ? 500 : 125;
