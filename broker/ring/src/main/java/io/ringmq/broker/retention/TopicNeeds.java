@@ -38,7 +38,7 @@ final class TopicNeeds {
     /** The most groups whose losses one record names. */
     private static final int MAX_LOSSES = 256;
 
-    private static final int MAX_HOLDERS = 5;
+    static final int MAX_HOLDERS = 5;
 
     private final SharedState view;
     private final long revision;

@@ -65,6 +65,23 @@ class LiteSubscriptionsTest {
                 SubscriptionOperation.MAX_NAMES_IN_FLIGHT + 2, ring.progress().subscriptions());
     }
 
+    @Test
+    void aCompleteSetThatHasWaitedSparesWhatWasYoungWhenItArrived() {
+        LiteRing ring = new LiteRing(Entry.LEADER);
+        ring.subscribe("one", "a");
+        ring.leader.timer.advance(SubscriptionOperation.YOUNG_MS - 100);
+        List<RecordingOutcome<SubscriptionRequest.Result>> late = new ArrayList<>();
+        int requests = SubscriptionOperation.MAX_NAMES_IN_FLIGHT / SubscriptionOperation.MAX_NAMES;
+        ring.leader.onWorker(() -> whileInFlight(ring, requests, () -> {
+            late.add(ring.sync("one", Kind.REPLACE, "b"));
+            late.getFirst().assertPending();
+            ring.leader.timer.skip(200);
+        }));
+        late.getFirst().result();
+        ring.send("a0", "b0");
+        assertEquals("a0 b0", ring.consume("one"));
+    }
+
     private static void whileInFlight(LiteRing ring, int requests, Runnable action) {
         ring.leader.beforeNextProposal(requests == 1 ? action : () -> whileInFlight(ring, requests - 1, action));
         var _ = ring.sync("busy" + requests, Kind.ADD, names(SubscriptionOperation.MAX_NAMES));

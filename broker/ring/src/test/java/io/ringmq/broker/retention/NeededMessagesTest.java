@@ -260,6 +260,31 @@ class NeededMessagesTest {
     }
 
     @Test
+    void aFullDiskGivesUpAnExpiredGroupAlthoughOthersHoldMoreMessages() {
+        site.send("orders", 3_000);
+        for (int i = 0; i < 3_100; i++) {
+            site.trySend("orders", 1, 1, "").response(ResponseCode.SUCCESS);
+        }
+        site.heartbeat("stuck", "CLUSTERING", "orders");
+        site.group("stuck").commit("orders", 1, 3_100);
+        site.settle();
+        site.restart();
+        site.set("groupExpirySec=80");
+        site.timer.advance(300_000);
+        site.set("groupExpirySec=0");
+        assertNull(site.view().group("stuck"));
+        for (int i = 0; i < TopicNeeds.MAX_HOLDERS; i++) {
+            site.finish("slow" + i, "orders");
+        }
+        site.churn(2);
+
+        site.foreignBytes = 31 * FillingRing.MIB;
+        site.settle();
+
+        assertEquals(List.of("stuck orders disk-full 3000"), site.losses());
+    }
+
+    @Test
     void aTransactionThatWasGivenUpStaysAlthoughAGroupBroadcastsItsTopic() {
         site.ring.addUndecidedProducer();
         String topic = SystemTopics.TRANSACTION_CHECK_EXCEEDED;

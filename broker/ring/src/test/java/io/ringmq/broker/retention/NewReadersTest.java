@@ -82,6 +82,25 @@ class NewReadersTest {
         assertKeptOnAFillingDisk(List.of("news", "prices0"));
     }
 
+    @Test
+    void eachBroadcastingGroupCountsWhileThereIsRoom() {
+        List<String> topics =
+                IntStream.range(0, 100).mapToObj(i -> "prices" + i).toList();
+        topics.forEach(topic -> site.ring.createTopic(topic, 1));
+        storeFinishedMessage("prices0");
+        storeFinishedMessages(List.of());
+        int groups = 80;
+        for (int i = 0; i < groups; i++) {
+            broadcastAndLeave("pod" + i, topics);
+            site.timer.advance(2_000);
+        }
+        site.settle();
+
+        IntStream.range(1, groups).forEach(i -> site.ring.propose(Records.deleteGroup("pod" + i, true)));
+
+        assertKeptOnAFillingDisk(List.of("prices0"));
+    }
+
     private SoloRaftGroup raft() {
         return (SoloRaftGroup) site.ring.group();
     }
