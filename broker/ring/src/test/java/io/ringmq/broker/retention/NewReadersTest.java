@@ -96,7 +96,9 @@ class NewReadersTest {
         }
         site.settle();
 
-        IntStream.range(1, groups).forEach(i -> site.ring.propose(Records.deleteGroup("pod" + i, true)));
+        IntStream.range(0, groups)
+                .filter(i -> i != groups / 2)
+                .forEach(i -> site.ring.propose(Records.deleteGroup("pod" + i, true)));
 
         assertKeptOnAFillingDisk(List.of("prices0"));
     }
