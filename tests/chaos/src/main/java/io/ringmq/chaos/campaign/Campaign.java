@@ -136,7 +136,7 @@ public final class Campaign {
                 // Often, so that Raft's log is truncated and a node that is behind has to copy.
                 .withBrokerKey("snapshotEveryBytes", SNAPSHOT_EVERY_BYTES)
                 .withBrokerKey("transactionCheckInterval", TRANSACTION_CHECK_INTERVAL_MS)
-                // A full disk must not free space by deleting what the check looks for.
+                // So that a leader meets its full disk, instead of handing over before.
                 .withBrokerKey("diskSpaceCleanForciblyRatio", "100");
         if (isGreedy()) {
             spec = spec.withHeap(SMALL_HEAP).withBrokerKeys(FOR_LARGE_REQUESTS);
@@ -166,6 +166,9 @@ public final class Campaign {
                 Workload workload =
                         Workload.start(cluster, TOPIC, options.load(), new Random(options.seed()), nanos, history)) {
             workload.awaitServed(SERVICE_TIMEOUT);
+            if (disks != null) {
+                workload.addStoppedGroup(SERVICE_TIMEOUT);
+            }
             if (!isGreedy()) {
                 workload.addTables(options.load(), new Random(options.seed()));
             }

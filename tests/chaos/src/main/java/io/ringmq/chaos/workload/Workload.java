@@ -16,6 +16,8 @@ import io.ringmq.cluster.LocalCluster;
 import io.ringmq.cluster.process.AwaitException;
 import io.ringmq.remoting.access.Credentials;
 import io.ringmq.remoting.body.MessageQueue;
+import io.ringmq.remoting.header.OffsetHeaders.UpdateConsumerOffsetHeader;
+import io.ringmq.remoting.protocol.RequestCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -145,6 +147,22 @@ public final class Workload implements AutoCloseable {
         }
         // It sends messages back, so it ends with the senders.
         senders.add(Loop.start("rereader", new Rereader(context, wire, new Random(random.nextLong()), progress::end)));
+    }
+
+    /** Adds a group that consumes nothing, so that a full disk must keep every message for the {@link Inventory}. */
+    public void addStoppedGroup(Duration timeout) {
+        for (MessageQueue queue : context.queues()) {
+            var commit = new UpdateConsumerOffsetHeader(queue.topic() + "-stopped", queue.topic(), queue.queueId(), 0);
+            cluster.await()
+                    .until(
+                            "an offset in " + queue,
+                            timeout,
+                            () -> context.view()
+                                    .leader(queue.brokerName())
+                                    .flatMap(leader -> wire.call(leader, RequestCode.UPDATE_CONSUMER_OFFSET, commit))
+                                    .filter(SingleAttemptClient::isSuccess)
+                                    .isPresent());
+        }
     }
 
     /**
