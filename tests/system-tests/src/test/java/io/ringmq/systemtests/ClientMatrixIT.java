@@ -56,8 +56,14 @@ class ClientMatrixIT {
     private static final boolean WHOLE = "whole".equals(System.getProperty("ringmq.matrix"));
     private static final boolean LONG = WHOLE || LongRun.ENABLED;
 
-    /** The pause of every sender after each message. */
-    static final int PAUSE_MS = LONG ? 100 : 150;
+    /**
+     * The pause of a sender after each message. The 70 senders of a long run must leave the processors idle time, or
+     * the nodes stall and raise their election timeout.
+     */
+    static final int PAUSE_MS = Integer.getInteger("ringmq.matrix.pause", LONG ? 300 : 150);
+
+    /** The pause of the feed adds to each measured pause of a consumer. */
+    private static final int FEED_PAUSE_MS = LONG ? 100 : 150;
 
     static final int QUEUES = 8;
 
@@ -249,6 +255,7 @@ class ClientMatrixIT {
         arguments.addAll(List.of("--requests", REQUESTS, "--prefix", client.name));
         arguments.addAll(List.of("--feed", feed, "--consumers", String.join(",", client.consumers())));
         arguments.addAll(List.of("--shared", "true", "--pause-ms", Integer.toString(PAUSE_MS)));
+        arguments.addAll(List.of("--feed-pause-ms", Integer.toString(FEED_PAUSE_MS)));
         arguments.addAll(client.settings);
         programs.add(harness.stock(client.release).start("StockWays", book, arguments.toArray(String[]::new)));
     }
