@@ -238,10 +238,13 @@ class ClientMatrixIT {
 
     private boolean areWarm() {
         return books.values().stream()
-                .allMatch(book -> !book.arrived().isEmpty()
-                        && book.arrived().values().stream().allMatch(count -> count >= WARM_UP_SENDS)
+                .allMatch(book -> hasArrived(book, WARM_UP_SENDS)
                         && book.consumers().values().stream()
                                 .allMatch(consumer -> consumer.queues().size() == FEED_QUEUES));
+    }
+
+    private static boolean hasArrived(MatrixLog book, int perMode) {
+        return !book.arrived().isEmpty() && book.arrived().values().stream().allMatch(count -> count >= perMode);
     }
 
     private void start(ClusterHarness harness, Client client) {
@@ -257,7 +260,10 @@ class ClientMatrixIT {
         arguments.addAll(List.of("--shared", "true", "--pause-ms", Integer.toString(PAUSE_MS)));
         arguments.addAll(List.of("--feed-pause-ms", Integer.toString(FEED_PAUSE_MS)));
         arguments.addAll(client.settings);
-        programs.add(harness.stock(client.release).start("StockWays", book, arguments.toArray(String[]::new)));
+        EventProcess program = harness.stock(client.release).start("StockWays", book, arguments.toArray(String[]::new));
+        programs.add(program);
+        // A consumer fails to start if its first route takes 3 s, as it can while other clients load their classes.
+        program.until(client.name, TIMEOUT, harness.cluster().await(), () -> hasArrived(book, 1));
     }
 
     private static void letPop(LocalCluster cluster, String topic, String group) {
