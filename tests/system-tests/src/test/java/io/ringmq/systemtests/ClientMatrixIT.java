@@ -305,6 +305,9 @@ class ClientMatrixIT {
             cluster.await().pause(AFTERWARDS);
             if (column.isShort()) {
                 cluster.await().pause(LONG ? FAULT : FAULT.minus(AFTERWARDS));
+                // A pause counts only until the state ends, which must not be before the pause can exceed its bound.
+                long troubleEndMs = from + troubleMs;
+                var _ = cluster.await().holds(FAULT, () -> haveConsumedUpTo(troubleEndMs));
             }
         } catch (AwaitException e) {
             problems.add(column.title() + ": " + e.getMessage());
@@ -317,7 +320,14 @@ class ClientMatrixIT {
                 cluster.await().clock().millis(),
                 allowedMs,
                 LONG ? Math.min(allowedMs, column.watchedPauseMs()) : allowedMs,
+                allowedMs + column.relockingMs(oneAddress, troubleMs),
                 column.isHarmless(oneAddress)));
+    }
+
+    private boolean haveConsumedUpTo(long acknowledgedMs) {
+        return books.values().stream()
+                .flatMap(book -> book.consumers().values().stream())
+                .allMatch(consumer -> consumer.missing(acknowledgedMs).isEmpty());
     }
 
     private void stopSending(Await await) throws InterruptedException {
@@ -344,14 +354,7 @@ class ClientMatrixIT {
         read(harness, TOPIC, stored);
         read(harness, REQUESTS, stored);
         // The feeds are read by their consumers, and the verdict names what one of them has missed.
-        harness.cluster()
-                .await()
-                .holds(
-                        CHECKED_WITHIN,
-                        () -> books.values().stream()
-                                .allMatch(book -> book.consumers().values().stream()
-                                        .allMatch(consumer ->
-                                                consumer.missing(Long.MAX_VALUE).isEmpty())));
+        harness.cluster().await().holds(CHECKED_WITHIN, () -> haveConsumedUpTo(Long.MAX_VALUE));
         books.values()
                 .forEach(book -> book.consumers()
                         .values()

@@ -24,10 +24,17 @@ record MatrixCell(int sends, int acknowledgedAndLost, int silentlyLost, int fail
      *
      * @param allowedPauseMs the longest pause allowed for any client
      * @param watchedPauseMs the longest pause allowed for a consumer with watch queues
+     * @param orderedPauseMs the longest pause allowed for an ordered consumer
      * @param harmless whether no send may fail
      */
     record State(
-            MatrixColumn column, long fromMs, long toMs, long allowedPauseMs, long watchedPauseMs, boolean harmless) {
+            MatrixColumn column,
+            long fromMs,
+            long toMs,
+            long allowedPauseMs,
+            long watchedPauseMs,
+            long orderedPauseMs,
+            boolean harmless) {
         String name() {
             return column.title();
         }

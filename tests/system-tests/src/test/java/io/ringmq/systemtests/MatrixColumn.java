@@ -30,6 +30,12 @@ enum MatrixColumn {
     private static final long FAILOVER_MS = 5_000;
     private static final long ANY_MS = 3_600_000;
 
+    /** A stock consumer renews its locks every 20 s and trusts them for 30 s, so a longer outage can end them. */
+    private static final long LOCKS_OUTLAST_MS = 10_000;
+
+    /** A stock consumer waits 1 s for a lock, and 3 s before it asks again. */
+    private static final long LOCK_RETRY_MS = 4_000;
+
     private final String title;
 
     MatrixColumn(String title) {
@@ -65,6 +71,14 @@ enum MatrixColumn {
             case KILLED, FROZEN, UNREACHABLE, ISOLATED -> oneAddress ? FAILOVER_MS : ANY_MS;
             case BEHIND, MAJORITY -> ANY_MS;
         };
+    }
+
+    /**
+     * Returns how much longer an ordered consumer may pause. If its locks have expired, it asks the node that has just
+     * started, whose first response can be late.
+     */
+    long relockingMs(boolean oneAddress, long troubleMs) {
+        return this == RESTARTED && !oneAddress && troubleMs > LOCKS_OUTLAST_MS ? LOCK_RETRY_MS : 0;
     }
 
     /**

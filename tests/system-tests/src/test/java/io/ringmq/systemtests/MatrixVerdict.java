@@ -82,9 +82,11 @@ final class MatrixVerdict {
         }
         for (State state : states) {
             Gap pause = receipts.longestQueueGap(state.fromMs(), state.toMs());
-            if (pause.ms() > (WATCHING.matcher(name).matches() ? state.watchedPauseMs() : state.allowedPauseMs())) {
-                problems.add(name + ", " + state.name() + ": " + pause.ms() + " ms without a message of a queue from "
-                        + Instant.ofEpochMilli(pause.fromMs()));
+            long unwatchedMs = mode.equals("ordered") ? state.orderedPauseMs() : state.allowedPauseMs();
+            long allowedMs = WATCHING.matcher(name).matches() ? state.watchedPauseMs() : unwatchedMs;
+            if (pause.ms() > allowedMs) {
+                problems.add("%s, %s: %d ms without a message of a queue from %s; %d ms are allowed"
+                        .formatted(name, state.name(), pause.ms(), Instant.ofEpochMilli(pause.fromMs()), allowedMs));
             }
         }
     }
