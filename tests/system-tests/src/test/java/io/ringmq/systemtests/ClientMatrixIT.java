@@ -62,8 +62,8 @@ class ClientMatrixIT {
      */
     static final int PAUSE_MS = Integer.getInteger("ringmq.matrix.pause", LONG ? 300 : 150);
 
-    /** The pause of the feed adds to each measured pause of a consumer. */
-    private static final int FEED_PAUSE_MS = LONG ? 100 : 150;
+    /** The pause of the feed and of sends by key. It limits how exactly the pauses of a consumer or a key are measured. */
+    static final int SHORT_PAUSE_MS = LONG ? 100 : 150;
 
     static final int QUEUES = 8;
 
@@ -258,11 +258,12 @@ class ClientMatrixIT {
         arguments.addAll(List.of("--requests", REQUESTS, "--prefix", client.name));
         arguments.addAll(List.of("--feed", feed, "--consumers", String.join(",", client.consumers())));
         arguments.addAll(List.of("--shared", "true", "--pause-ms", Integer.toString(PAUSE_MS)));
-        arguments.addAll(List.of("--feed-pause-ms", Integer.toString(FEED_PAUSE_MS)));
+        arguments.addAll(List.of("--short-pause-ms", Integer.toString(SHORT_PAUSE_MS)));
         arguments.addAll(client.settings);
         EventProcess program = harness.stock(client.release).start("StockWays", book, arguments.toArray(String[]::new));
         programs.add(program);
-        // A consumer fails to start if its first route takes 3 s, as it can while other clients load their classes.
+        // A consumer fails to start if its first connection takes 3 s, as it can while other clients load their
+        // classes.
         program.until(client.name, TIMEOUT, harness.cluster().await(), () -> hasArrived(book, 1));
     }
 

@@ -75,7 +75,8 @@ final class EmulatedProducer extends Thread {
             } else {
                 report("failed", "id", all, "message", problem);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ClientMatrixIT.PAUSE_MS));
+            int pauseMs = mode == SendMode.ORDERED ? ClientMatrixIT.SHORT_PAUSE_MS : ClientMatrixIT.PAUSE_MS;
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
         }
         connections.values().forEach(EmulatedProducer::close);
     }

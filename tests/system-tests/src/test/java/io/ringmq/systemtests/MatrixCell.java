@@ -22,7 +22,7 @@ record MatrixCell(int sends, int acknowledgedAndLost, int silentlyLost, int fail
     /**
      * A state of the ring, covering its duration and some time after it.
      *
-     * @param allowedPauseMs the longest pause allowed for any client
+     * @param allowedPauseMs the longest pause allowed for all other clients
      * @param watchedPauseMs the longest pause allowed for a consumer with watch queues
      * @param orderedPauseMs the longest pause allowed for an ordered consumer
      * @param harmless whether no send may fail

@@ -30,7 +30,7 @@ enum MatrixColumn {
     private static final long FAILOVER_MS = 5_000;
     private static final long ANY_MS = 3_600_000;
 
-    /** A stock consumer renews its locks every 20 s and trusts them for 30 s, so a longer outage can end them. */
+    /** A stock consumer renews its locks every 20 s and trusts them for 30 s, so they can expire during a longer outage. */
     private static final long LOCKS_OUTLAST_MS = 10_000;
 
     /** A stock consumer waits 1 s for a lock, and 3 s before it asks again. */

@@ -18,8 +18,11 @@ import java.util.regex.Pattern;
 
 /** Checks the conditions that must hold in every cell of the matrix. */
 final class MatrixVerdict {
-    /** An asynchronous producer has several sends in flight when a leader dies, and a synchronous producer has one. */
-    private static final int MORE_ASYNC_FAILURES = 5;
+    /**
+     * An asynchronous producer may have the sends of half a second in flight when a leader dies, and a synchronous
+     * producer has one.
+     */
+    private static final int MORE_ASYNC_FAILURES = Math.ceilDiv(500, ClientMatrixIT.PAUSE_MS);
 
     private static final double SHARES_DIFFER_PERCENT = 2;
     private static final Set<String> SPREAD_BY_THE_CLIENT = Set.of("sync", "async", "oneway");

@@ -30,7 +30,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  * <p>Options beside those of {@link Producers}: {@code topic}; {@code transactions}, {@code requests} and {@code feed},
  * which name separate topics; {@code consumers}, the comma-separated {@linkplain ModeConsumers modes of consuming} the
  * feed; both may be omitted; {@code ways}, the comma-separated modes of sending (all); {@code prefix} of the ids, which the mode follows; {@code pause-ms} after each message
- * (50); {@code feed-pause-ms} for another pause of the feed; {@code shared} true to add a producer that shares its client instance with the push consumer.
+ * (50); {@code short-pause-ms} for another pause of the feed and of sends by key; {@code shared} true to add a producer that shares its client instance with the push consumer.
  *
  * <p>Events: {@code ready}; {@code begun} with id (comma-separated for a batch), way, and key, whose messages belong in
  * one queue; then {@code acked}, {@code handed-over} (one-way) or {@code failed} with id; {@code consumed} with id,
@@ -141,7 +141,7 @@ final class StockWays {
     private void sendAll(SendMode mode, DefaultMQProducer producer) {
         awaitNameserver(producer);
         int usualMs = options.number("pause-ms", 50);
-        int pauseMs = mode == SendMode.FEED ? options.number("feed-pause-ms", usualMs) : usualMs;
+        int pauseMs = mode.keyed || mode == SendMode.FEED ? options.number("short-pause-ms", usualMs) : usualMs;
         long pauseNs = TimeUnit.MILLISECONDS.toNanos(pauseMs);
         List<MessageQueue> queues = new ArrayList<>();
         for (int n = 0; !stopped.get(); n++) {
