@@ -124,29 +124,48 @@ class ClusterInitIT {
         Map<String, MatrixLog> logs = new TreeMap<>();
         try (EventProcess _ = startApplication(StockVersion.V4_9_8, logs);
                 EventProcess _ = startApplication(StockVersion.V5_5_0, logs)) {
-            for (int round = 0; round < KILLS; round++) {
+            int rounds = KILLS;
+            for (int round = 0; round < rounds; round++) {
                 logs.values().forEach(this::awaitTraffic);
                 String leader = leader();
                 long killedMs = await.clock().millis();
                 Objects.requireNonNull(daemons.get(leader)).kill();
                 await.pause(AFTER_KILL);
-                logs.forEach((client, log) -> pausesMs(log, killedMs).forEach((work, ms) -> {
-                    String result = "%s, %s: %d ms after the kill of %s".formatted(client, work, ms, leader);
-                    System.out.println("one address: " + result);
-                    if (ms > MAX_PAUSE_MS) {
-                        tooLong.add(result);
-                    }
-                }));
+                long resumedMs = killedMs + AFTER_KILL.toMillis();
+                if (rounds == KILLS
+                        && logs.values().stream()
+                                .anyMatch(log -> log.hadOrphanedRequest("ordered", killedMs, resumedMs))) {
+                    // A client rarely misses the end of its connection. If it does so twice, haproxy sends no reset.
+                    rounds++;
+                    awaitConsumed(logs, resumedMs);
+                } else {
+                    tooLong.addAll(longPauses(logs, killedMs, leader));
+                }
                 start(leader).awaitReady(READY, TIMEOUT, await);
                 shell("ringmq cluster status --timeout 5m");
             }
-            long endMs = await.clock().millis();
-            logs.forEach((client, log) -> await.until(
-                    "every acknowledged message at " + client,
-                    TIMEOUT,
-                    () -> log.consumer("ordered").missing(endMs).isEmpty()));
+            awaitConsumed(logs, await.clock().millis());
         }
         assertEquals(List.of(), tooLong);
+    }
+
+    private void awaitConsumed(Map<String, MatrixLog> logs, long upToMs) {
+        logs.forEach((client, log) -> await.until(
+                "every acknowledged message at " + client,
+                TIMEOUT,
+                () -> log.consumer("ordered").missing(upToMs).isEmpty()));
+    }
+
+    private static List<String> longPauses(Map<String, MatrixLog> logs, long killedMs, String leader) {
+        List<String> tooLong = new ArrayList<>();
+        logs.forEach((client, log) -> pausesMs(log, killedMs).forEach((work, ms) -> {
+            String result = "%s, %s: %d ms after the kill of %s".formatted(client, work, ms, leader);
+            System.out.println("one address: " + result);
+            if (ms > MAX_PAUSE_MS) {
+                tooLong.add(result);
+            }
+        }));
+        return tooLong;
     }
 
     private void startHaproxy() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
@@ -24,6 +25,7 @@ final class MatrixLog implements Consumer<Event> {
     private final Map<String, String> reasons = new ConcurrentHashMap<>();
     private final Map<String, Ledger> consumers = new ConcurrentSkipListMap<>();
     private final Set<String> popping = ConcurrentHashMap.newKeySet();
+    private final Collection<Event> orphaned = new ConcurrentLinkedQueue<>();
 
     /** The result of a send, as the client reports it. */
     enum Result {
@@ -84,6 +86,7 @@ final class MatrixLog implements Consumer<Event> {
                     popping.add(event.get("way"));
                 }
             }
+            case "orphaned" -> orphaned.add(event);
             default -> {
                 // Other events are not about a message.
             }
@@ -120,6 +123,14 @@ final class MatrixLog implements Consumer<Event> {
 
     boolean hasPopped(String way) {
         return popping.contains(way);
+    }
+
+    /** Returns whether the consumer of a mode waited for a response on a closed connection, which is a fault of the client. */
+    boolean hadOrphanedRequest(String way, long fromMs, long toMs) {
+        return orphaned.stream()
+                .anyMatch(event -> event.get("client").contains("-consumer-" + way)
+                        && event.timeMs() >= fromMs
+                        && event.timeMs() < toMs);
     }
 
     Collection<Send> all() {

@@ -8,6 +8,7 @@ import io.ringmq.systemtests.MatrixLog.Result;
 import io.ringmq.systemtests.MatrixLog.Send;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,6 +25,9 @@ final class MatrixVerdict {
      */
     private static final int MORE_ASYNC_FAILURES = Math.ceilDiv(500, ClientMatrixIT.PAUSE_MS);
 
+    /** A pull times out after 30 s. The client notices that within 2 s, and pulls again within 3 s. */
+    private static final long ORPHANED_PULL_MS = 35_000;
+
     private static final double SHARES_DIFFER_PERCENT = 2;
     private static final Set<String> SPREAD_BY_THE_CLIENT = Set.of("sync", "async", "oneway");
 
@@ -34,6 +38,12 @@ final class MatrixVerdict {
     private final List<State> states;
     private final Map<String, Place> stored;
     private final List<String> problems = new ArrayList<>();
+
+    /**
+     * The states in which a consumer has paused for an orphaned pull. That is rare, so a second such consumer means that
+     * connections end without a reset.
+     */
+    private final Set<State> withOrphanedPull = new HashSet<>();
 
     /**
      * @param stored the final content of the topics
@@ -87,7 +97,14 @@ final class MatrixVerdict {
             Gap pause = receipts.longestQueueGap(state.fromMs(), state.toMs());
             long unwatchedMs = mode.equals("ordered") ? state.orderedPauseMs() : state.allowedPauseMs();
             long allowedMs = WATCHING.matcher(name).matches() ? state.watchedPauseMs() : unwatchedMs;
-            if (pause.ms() > allowedMs) {
+            if (pause.ms() <= allowedMs) {
+                continue;
+            }
+            if (pause.ms() <= ORPHANED_PULL_MS
+                    && book.hadOrphanedRequest(mode, pause.fromMs(), pause.toMs())
+                    && withOrphanedPull.add(state)) {
+                System.out.println("matrix: " + name + ", " + state.name() + ": the client has orphaned a pull");
+            } else {
                 problems.add("%s, %s: %d ms without a message of a queue from %s; %d ms are allowed"
                         .formatted(name, state.name(), pause.ms(), Instant.ofEpochMilli(pause.fromMs()), allowedMs));
             }

@@ -34,7 +34,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  *
  * <p>Events: {@code ready}; {@code begun} with id (comma-separated for a batch), way, and key, whose messages belong in
  * one queue; then {@code acked}, {@code handed-over} (one-way) or {@code failed} with id; {@code consumed} with id,
- * way, queue and popped; {@code stopped}.
+ * way, queue and popped; {@link OrphanedRequests orphaned}; {@code stopped}.
  */
 final class StockWays {
     private static final int KEYS = 16;
@@ -76,6 +76,7 @@ final class StockWays {
             }
         }
         threads.forEach(Thread::start);
+        OrphanedRequests.watch(events);
         events.emit("ready");
         Events.awaitLine(System.in);
         stopped.set(true);
